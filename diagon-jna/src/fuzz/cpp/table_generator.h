@@ -15,6 +15,7 @@ class TableGenerator {
     v1::TableAggregation table;
     program_ = table.mutable_program();
     table.set_is_grouped(true);
+    table.set_is_sorted(pick(2) == 0);
     for (unsigned n = any({0, 1, 1, 2, 3}); n > 0; --n) {
       auto& key = *table.add_keys();
       key.set_step(value());
@@ -23,9 +24,13 @@ class TableGenerator {
     table.add_measures();
     for (unsigned n = any({0, 0, 1, 2}); n > 0; --n) {
       auto& measure = *table.add_measures();
-      measure.set_function(static_cast<v1::TableAggregation::Measure::Function>(pick(6)));
+      measure.set_function(static_cast<v1::TableAggregation::Measure::Function>(pick(7)));
       measure.set_step(measure.function() == v1::TableAggregation::Measure::SUM ? whole(1) : value());
       if (pick(4) == 0) measure.set_filter(whole(1));
+      measure.set_as_hashes(pick(2) == 0);
+      if (pick(4) == 0) measure.set_hash_filter("bits");
+      measure.set_rows(any({1, 2, 7}));
+      measure.add_order()->set_key(whole(1));
     }
     return table;
   }
@@ -50,6 +55,7 @@ class TableGenerator {
     table.add_order()->set_key(pick(2));
     if (pick(2) == 0) table.set_top_measure(pick(3));
     if (pick(2) == 0) table.mutable_partition()->set_to(random_());
+    if (pick(2) == 0) table.mutable_group_partition()->set_to(random_());
     return request;
   }
 

@@ -35,6 +35,10 @@ void radix_sort(std::vector<T>& items, Key key) {
 
 void sort_codes(std::vector<uint64_t>& codes) { radix_sort(codes, std::identity{}); }
 
+void sort_by_upper_half(std::vector<uint64_t>& codes) {
+  radix_sort(codes, [](uint64_t code) { return code >> 32; });
+}
+
 std::pair<uint64_t, uint64_t> SortedValues::places_of(uint64_t least, uint64_t greatest) const {
   const uint64_t begin = least == 0 ? 0 : codes.lower_bound(0, codes.size(), least);
   if (least == greatest) return {begin, skip_while(begin, 0, [least](uint64_t code) { return code == least; })};

@@ -29,6 +29,8 @@ class SortedValues {
 
 // Sorts in linear time.
 void sort_codes(std::vector<uint64_t>& codes);
+// The same by the upper 32 bits. Equal ones keep their order.
+void sort_by_upper_half(std::vector<uint64_t>& codes);
 
 // Sorts values with their documents in runs, keeps these in a spool, and merges them at the end.
 class SortedValuesWriter {

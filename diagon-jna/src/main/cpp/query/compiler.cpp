@@ -103,6 +103,7 @@ WeightPtr Compiler::compile_kind(const v1::Query& query, float boost) {
     case v1::Query::kExpr: return constant_score_weight(compile_expr(*this, query.expr()), boost);
     case v1::Query::kComputed: return constant_score_weight(compile_computed(*this, query.computed()), boost);
     case v1::Query::kDocRange: return constant_score_weight(compile_doc_range(*this, query.doc_range()), boost);
+    case v1::Query::kDocList: return constant_score_weight(compile_doc_list(*this, query.doc_list()), boost);
     case v1::Query::kScript: return constant_score_weight(compile_script(*this, query.script()), boost);
     case v1::Query::kGeo: return compile_geo(*this, query.geo(), boost);
     case v1::Query::kPercolate: return compile_percolate(*this, query.percolate());

@@ -2,6 +2,8 @@
 
 #include <cstring>
 #include <map>
+#include <numeric>
+#include <set>
 
 #include "query/scorer.h"
 #include "search/search.h"
@@ -50,8 +52,9 @@ class TableTest : public testing::Test {
   // A list is sorted, and a null is empty.
   static std::string cell(const v1::TableColumn& column, int64_t row) {
     std::vector<std::string> all;
-    const int64_t end = column.has_ends() ? long_at(column.ends(), row) : row + 1 - long_at(column.nulls(), row);
+    const int64_t end = column.has_ends() ? long_at(column.ends(), row) : row + 1;
     for (int64_t i = column.has_ends() ? long_at(column.ends(), row - 1) : row; i < end; ++i) {
+      if (long_at(column.nulls(), i) != 0) continue;
       const int64_t value = long_at(column.values(), i);
       const int64_t from = column.text_count() == 0 ? 0 : long_at(column.text_ends(), value - 1);
       all.push_back(column.text_count() == 0 ? std::to_string(value)
@@ -63,8 +66,8 @@ class TableTest : public testing::Test {
     return text;
   }
 
-  // Sorted. by_documents: a query hides that all documents match, and passes them as lists.
-  static Rows rows_of(const v1::TableAggregation& spec, bool by_documents = false) {
+  // by_documents: a query hides that all documents match, and passes them as lists.
+  static Rows rows_as_sent(const v1::TableAggregation& spec, bool by_documents = false) {
     v1::ShardSearchRequest request;
     *request.add_aggregations()->mutable_table() = spec;
     if (by_documents) request.set_terminate_after(UINT32_MAX);
@@ -77,6 +80,10 @@ class TableTest : public testing::Test {
         for (const auto& column : table.columns()) rows.back().push_back(cell(column, row));
       }
     }
+    return rows;
+  }
+  static Rows rows_of(const v1::TableAggregation& spec, bool by_documents = false) {
+    Rows rows = rows_as_sent(spec, by_documents);
     std::ranges::sort(rows);
     return rows;
   }
@@ -132,6 +139,42 @@ TEST_F(TableTest, TheGroupsOfAnExpressionCountItsRowsAlsoInPartitions) {
     Rows both;
     std::ranges::merge(lower, rows_of(table), std::back_inserter(both));
     ASSERT_EQ(both, expected) << round;
+  }
+}
+
+TEST_F(TableTest, SortedGroupsHaveTheFirstRowsOfASortOfAllRows) {
+  use({3, kBatch, std::chrono::nanoseconds(0)});
+  std::mt19937 random(test_seed());
+  using Number = std::optional<int64_t>;
+  auto number = [](const std::string& text) { return text.empty() ? Number() : Number(std::stoll(text)); };
+  for (int round = 0; round < test_volume(20, 2000); ++round) {
+    v1::TableAggregation table;
+    const auto& steps = (*table.mutable_program() = generator_.program()).steps();
+    while (table.keys_size() < 3) {
+      const int step = static_cast<int>(random() % steps.size());
+      if (steps[step].type() != v1::Step::TEXT) table.add_keys()->set_step(step);
+    }
+    std::map<std::pair<Number, Number>, std::vector<std::pair<Number, int>>> groups;
+    for (int doc = 0; const auto& row : rows_as_sent(table)) {
+      if (doc == kBatch + 310) doc += 20;  // they are deleted
+      groups[{number(row[0]), number(row[1])}].emplace_back(number(row[2]), doc++);
+    }
+    auto& first = *table.add_measures();
+    first.set_function(first.FIRST);
+    first.set_rows(1 + random() % 9);
+    first.add_order()->set_key(table.keys(2).step());
+    table.mutable_keys()->RemoveLast();
+    table.set_is_grouped(true);
+    table.set_is_sorted(true);
+    const Rows found = rows_as_sent(table);
+    ASSERT_EQ(found.size(), groups.size()) << round;
+    for (size_t i = 0; auto& [key, rows] : groups) {
+      std::ranges::sort(rows);
+      std::set<std::string> docs;
+      while (docs.size() < std::min<size_t>(first.rows(), rows.size()))
+        docs.insert(std::to_string(rows[docs.size()].second) + " ");
+      ASSERT_EQ(found[i++].back(), std::accumulate(docs.begin(), docs.end(), std::string())) << round;
+    }
   }
 }
 

@@ -1,8 +1,22 @@
 #include "aggregate/table/group_table.h"
 #include "aggregate/table/measure.h"
+#include "columns/sorted_values.h"
 
 namespace diagon {
 namespace {
+
+void sort_each_list(TableColumn& column) {
+  constexpr uint64_t kSign = uint64_t{1} << 63;
+  std::vector<uint64_t> codes;
+  for (int64_t from = 0; int64_t to : column.ends) {
+    const std::span list(column.values.begin() + std::exchange(from, to), column.values.begin() + to);
+    if (std::ranges::is_sorted(list)) continue;
+    codes.resize(list.size());
+    for (size_t i = 0; i < list.size(); ++i) codes[i] = static_cast<uint64_t>(list[i]) ^ kSign;
+    sort_codes(codes);
+    for (size_t i = 0; i < list.size(); ++i) list[i] = static_cast<int64_t>(codes[i] ^ kSign);
+  }
+}
 
 // Keeps the distinct pairs of a group and a value: as bits if few pairs are possible, and else in a GroupTable.
 class DistinctMeasure final : public Measure {
@@ -93,7 +107,10 @@ class DistinctMeasure final : public Measure {
       if (next[group] >= 0) out.values[next[group]++] = value;
       ++pairs;
     });
-    writer.write(std::move(out), operand_.terms(), table);
+    const bool as_hashes = output_ == DistinctOutput::kSortedHashes;
+    if (as_hashes && operand_.terms() != nullptr) replace_by_hashes(out.values, *operand_.terms());
+    if (as_hashes || output_ == DistinctOutput::kSortedValues) sort_each_list(out);
+    writer.write(std::move(out), as_hashes ? nullptr : operand_.terms(), table);
     if (has_frequencies()) writer.write(std::move(frequencies), nullptr, table);
   }
 

@@ -2,6 +2,7 @@
 
 #include "base/also_avx2.h"
 #include "base/hash.h"
+#include "columns/sorted_values.h"
 
 namespace diagon {
 namespace {
@@ -18,15 +19,18 @@ DIAGON_ALSO_AVX2 void pack_codes(const int64_t* values, const uint8_t* nulls, ui
 }  // namespace
 
 GroupTable::GroupTable(const std::vector<StepBounds>& columns, uint64_t lookups, const AggregationContext& context)
-    : context_(context) {
+    : context_(context), columns_(columns.size()) {
   uint32_t used = 0;  // bits of the last word
   auto take = [&](uint32_t bits) -> Bits {
     if (bits == 0) return {};
     if (used + bits > 64) ++words_, used = 0;
     return {words_ - 1, std::exchange(used, used + bits), UINT64_MAX >> (64 - bits)};
   };
-  for (const StepBounds& each : columns)
-    columns_.push_back({static_cast<uint64_t>(each.min), take(std::bit_width(each.span())), take(each.may_be_null)});
+  // The first column has the highest bits, so tuples compare like numbers.
+  for (size_t i = columns.size(); i-- > 0;) {
+    const StepBounds& each = columns[i];
+    columns_[i] = {static_cast<uint64_t>(each.min), take(std::bit_width(each.span())), take(each.may_be_null)};
+  }
   // Clearing eight cells of the array costs less than hashing one match.
   constexpr uint32_t kMaxArrayBits = 22, kCellsPerMatch = 8;
   const bool has_array = words_ == 1 && used <= kMaxArrayBits && (uint64_t{1} << used) / kCellsPerMatch <= lookups;
@@ -113,6 +117,26 @@ std::vector<uint32_t> GroupTable::merge(const GroupTable& other) {
     find_or_add(rows, &numbers[from]);
   }
   return numbers;
+}
+
+void GroupTable::sort(std::vector<uint32_t>& numbers) const {
+  reserve_memory(context_, 2 * numbers.size() * sizeof(uint64_t));
+  std::vector<uint64_t> entries(numbers.begin(), numbers.end());  // half a word of the tuple, and its number
+  for (size_t word = 0; word < words_; ++word) {
+    uint64_t codes = 0, nulls = 0;
+    for (const auto& [base, code, null] : columns_) {
+      if (code.word == word) codes |= code.mask << code.shift;
+      if (null.word == word) nulls |= null.mask << null.shift;
+    }
+    for (uint32_t shift = 0; shift < 64 && (codes | nulls) >> shift != 0; shift += 32) {
+      for (uint64_t& entry : entries) {
+        const uint64_t number = entry & UINT32_MAX;
+        entry = (tuples_[number * words_ + word] ^ nulls) >> shift << 32 | number;
+      }
+      sort_by_upper_half(entries);
+    }
+  }
+  for (size_t i = 0; i < entries.size(); ++i) numbers[i] = static_cast<uint32_t>(entries[i]);
 }
 
 }  // namespace diagon

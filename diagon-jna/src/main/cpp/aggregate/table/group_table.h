@@ -30,6 +30,8 @@ class GroupTable {
   void find_or_add(size_t rows, uint32_t* numbers);
   // Adds the tuples of a table with the same columns. Returns the number here for each of them.
   std::vector<uint32_t> merge(const GroupTable& other);
+  // Sorts the numbers by their tuples, with nulls first.
+  void sort(std::vector<uint32_t>& numbers) const;
 
   std::optional<int64_t> value(uint32_t number, size_t column) const noexcept {
     const Layout& at = columns_[column];

@@ -32,6 +32,15 @@ uint32_t max_group_of(const std::vector<ShardValues>& keys) {
   return static_cast<uint32_t>(groups - 1);
 }
 
+bool has_mostly_unique_texts(const v1::Step& step, const Snapshot& snapshot) {
+  if (step.type() != v1::Step::TEXT || step.field().empty()) return false;
+  uint64_t docs = 0;
+  for (size_t i = 0; i < snapshot.segment_count(); ++i) {
+    if (const Column* column = snapshot.segment(i).column(step.field())) docs += column->docs_with_value;
+  }
+  return snapshot.ordinals(step.field()).size() > docs * 3 / 4;
+}
+
 // Where a sign is 0, sets it to that of the comparison of the row with the group's value of one key.
 DIAGON_ALSO_AVX2 void compare_with_group(const v1::TableAggregation::Order& order, std::optional<int64_t> of_group,
                                          const int64_t* values, const uint8_t* nulls, size_t rows,
@@ -74,8 +83,8 @@ bool GroupsAggregator::is_expanded(size_t key) const {
 }
 
 bool GroupsAggregator::is_full() const noexcept {
-  const uint64_t of_keys = measures_.has_distinct() ? 0 : table_.size() * table_.tuple_bytes();
-  return spec_.max_bytes() != 0 && (skipped_ > 0 || of_keys + measures_.bytes() > kMaxStateBytes);
+  const uint64_t of_groups = limits_only_values() ? 0 : table_.size() * table_.tuple_bytes() + measures_.bytes(false);
+  return spec_.max_bytes() != 0 && (skipped_ > 0 || std::max(of_groups, measures_.bytes(true)) > kMaxStateBytes);
 }
 
 void GroupsAggregator::collect(std::span<const uint32_t> docs, const uint32_t*) {
@@ -170,6 +179,7 @@ void GroupsAggregator::add_batch(std::span<const uint32_t> docs) {
 }
 
 std::span<const uint32_t> GroupsAggregator::select_partition(std::span<const uint32_t> docs) {
+  const auto& partition = group_partition();
   std::array<uint64_t, kProgramRows> hashes{};
   for (size_t key = 0; key < keys_.size(); ++key) {
     const StepValues& own = rows_[key] = key_values(key);
@@ -180,7 +190,7 @@ std::span<const uint32_t> GroupsAggregator::select_partition(std::span<const uin
   for (size_t i = 0; i < docs.size(); ++i) {
     for (StepValues& own : rows_) own.values[kept] = own.values[i], own.nulls[kept] = own.nulls[i];
     docs_[kept] = docs[i];
-    kept += is_in_partition(hashes[i], spec_);
+    kept += is_in_partition(hashes[i], partition);
   }
   return {docs_.data(), kept};
 }
@@ -200,15 +210,34 @@ void GroupsAggregator::merge(Aggregator& aggregator, std::span<const uint32_t>) 
   measures_.merge(other.measures_, groups);
 }
 
+void GroupsAggregator::ask_for_partitions(uint64_t bytes, v1::ShardTables& out) const {
+  out.clear_tables();
+  out.set_bytes(bytes);
+
+  for (int i = 0; i < spec_.measures_size() && !spec_.is_final(); ++i) {
+    const auto& measure = spec_.measures(i);
+    if (measure.function() == measure.DISTINCT && !measure.as_hashes() && measure.hash_filter().empty() &&
+        has_mostly_unique_texts(program_.spec(measure.step()), context_.snapshot))
+      out.add_unique_measures(static_cast<uint32_t>(i));
+  }
+}
+
 void GroupsAggregator::result(uint32_t, v1::PartialAggregation& out) {
   v1::ShardTables& shard = *out.mutable_table()->add_shards();
-  if (skipped_ > 0) {
-    const uint64_t taken = std::max(matches_, skipped_ + 1) - skipped_;
-    return shard.set_bytes(spec_.max_bytes() * (2 + skipped_ / taken));
-  }
-  const std::vector<uint32_t> groups = select_groups(spec_, table_, measures_, shard);
-  TableWriter divided(groups.size() > 1 || measures_.has_distinct() ? spec_.max_bytes() : 0, context_),
+  const uint64_t parts = skipped_ == 0 ? 1 : 2 + skipped_ / (std::max(matches_, skipped_ + 1) - skipped_);
+  shard.set_groups(std::min(table_.size() * parts, max_group_ + uint64_t{1}));
+  if (skipped_ > 0) return ask_for_partitions(spec_.max_bytes() * parts, shard);
+
+  std::vector<uint32_t> groups = select_groups(spec_, table_, measures_, shard);
+  if (spec_.is_sorted()) table_.sort(groups);
+  TableWriter divided(groups.size() > 1 || measures_.has_distinct() ? spec_.max_bytes() : 0, context_,
+                      spec_.is_sorted()),
       whole(kMaxUndividedBytes, context_);
+  TableWriter& of_groups = limits_only_values() ? whole : divided;
+  if (std::ranges::any_of(spec_.measures(), [](const auto& each) { return each.function() == each.FIRST; })) {
+    shard.mutable_shard()->set_index(context_.snapshot.name().index);
+    shard.mutable_shard()->set_number(context_.snapshot.name().number);
+  }
   v1::Table& table = *shard.add_tables();
   table.set_rows(static_cast<uint32_t>(groups.size()));
   for (size_t key = 0; key < keys_.size(); ++key) {
@@ -218,15 +247,13 @@ void GroupsAggregator::result(uint32_t, v1::PartialAggregation& out) {
       const auto value = table_.value(group, key);
       value ? column.add(*value) : column.add_null();
     }
-    (measures_.has_distinct() ? whole : divided).write(std::move(column), keys_[key].terms(), table);
+    of_groups.write(std::move(column), keys_[key].terms(), table);
   }
-  measures_.write(groups, divided, whole, table);
+  measures_.write(groups, divided, of_groups, table);
   if (whole.is_full())
     throw Error(ErrorCode::kCircuitBreaking, "[request] Data too large, the groups of distinct values exceed [" +
                                                  std::to_string(kMaxUndividedBytes) + "] bytes");
-  if (!divided.is_full()) return;
-  shard.clear_tables();
-  shard.set_bytes(divided.bytes());
+  if (divided.is_full()) ask_for_partitions(divided.bytes(), shard);
 }
 
 std::unique_ptr<Aggregator> make_groups(const v1::TableAggregation& aggregation, const AggregationContext& context) {

@@ -30,7 +30,14 @@ class GroupsAggregator final : public Aggregator {
   // Each run of equal keys costs a binary search, which takes as long as some hundred documents.
   static constexpr uint32_t kDocsPerRun = 256;
 
-  bool divides_groups() const noexcept { return spec_.has_partition() && !measures_.has_distinct(); }
+  const v1::TableAggregation::Partition& group_partition() const noexcept {
+    return measures_.has_distinct() ? spec_.group_partition() : spec_.partition();
+  }
+  bool divides_groups() const noexcept { return omits_hashes(group_partition()); }
+  // Whether the next partitions would have the same groups, and fewer distinct values.
+  bool limits_only_values() const noexcept {
+    return measures_.has_distinct() && (spec_.has_partition() || !spec_.has_group_partition());
+  }
   bool is_expanded(size_t key) const;
   bool is_full() const noexcept;
   // Makes a row for each combination of the values of a document.
@@ -43,6 +50,8 @@ class GroupsAggregator final : public Aggregator {
   std::span<const uint32_t> select_partition(std::span<const uint32_t> docs);
   const StepValues& key_values(size_t key);
   void find_groups(size_t rows);
+  // Replaces the tables by an estimate of their size.
+  void ask_for_partitions(uint64_t bytes, v1::ShardTables& out) const;
 
   // The column that decides the only key of a table that only counts. Null for any other table.
   const Column* counted_column() const;

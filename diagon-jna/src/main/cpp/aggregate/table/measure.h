@@ -13,6 +13,8 @@ class Measure {
  public:
   virtual ~Measure() = default;
 
+  // Call after that of the program.
+  virtual void begin_segment(size_t /*segment*/) {}
   // Makes room for the groups below this number. All other methods take only such groups.
   virtual void resize(uint32_t groups) = 0;
   // Adds at most kProgramRows values. groups = null: all are in group 0. A count reads no values.
@@ -40,9 +42,13 @@ void each_interleaved(size_t count, F&& f) {
 std::unique_ptr<Measure> make_count(const AggregationContext& context);
 std::unique_ptr<Measure> make_sum(const ShardValues& operand, bool of_doubles, const AggregationContext& context);
 std::unique_ptr<Measure> make_extreme(const ShardValues& operand, bool is_max, const AggregationContext& context);
-enum class DistinctOutput { kCount, kValues, kFrequencies };
+enum class DistinctOutput { kCount, kValues, kSortedValues, kSortedHashes, kFrequencies };
 // max_group: no group has a higher number.
 std::unique_ptr<Measure> make_distinct(const ShardValues& operand, uint32_t max_group, DistinctOutput output,
                                        const AggregationContext& context);
+
+// Its values are the documents of the current batch of the program.
+std::unique_ptr<Measure> make_first_rows(const v1::TableAggregation::Measure& spec, Program& program,
+                                         const AggregationContext& context);
 
 }  // namespace diagon

@@ -11,8 +11,9 @@ Measures::Measures(const v1::TableAggregation& spec, Program& program, uint32_t 
   for (const Spec& each : spec.measures()) {
     Entry& entry = entries_.emplace_back(Entry{each});
     if (each.has_filter()) program.checked(each.filter());
-    if (each.function() != Spec::COUNT) entry.operand.emplace(program, each.step(), context);
-    only_count_ &= !entry.operand && !each.has_filter();
+    if (each.function() != Spec::COUNT && each.function() != Spec::FIRST)
+      entry.operand.emplace(program, each.step(), context);
+    only_count_ &= each.function() == Spec::COUNT && !each.has_filter();
     has_distinct_ |= entry.is_distinct();
     switch (each.function()) {
       case Spec::COUNT: entry.state = make_count(context); break;
@@ -23,11 +24,16 @@ Measures::Measures(const v1::TableAggregation& spec, Program& program, uint32_t 
       case Spec::MAX: entry.state = make_extreme(*entry.operand, each.function() == Spec::MAX, context); break;
       case Spec::DISTINCT:
         entry.state = make_distinct(*entry.operand, max_group,
-                                    spec.is_final() ? DistinctOutput::kCount : DistinctOutput::kValues, context);
+                                    spec.is_final()    ? DistinctOutput::kCount
+                                    : each.as_hashes() ? DistinctOutput::kSortedHashes
+                                    : spec.is_sorted() ? DistinctOutput::kSortedValues
+                                                       : DistinctOutput::kValues,
+                                    context);
         break;
       case Spec::FREQUENCIES:
         entry.state = make_distinct(*entry.operand, max_group, DistinctOutput::kFrequencies, context);
         break;
+      case Spec::FIRST: entry.state = make_first_rows(each, program, context); break;
       default: reject_argument("a measure has an unknown function");
     }
   }
@@ -36,6 +42,7 @@ Measures::Measures(const v1::TableAggregation& spec, Program& program, uint32_t 
 void Measures::begin_segment(size_t segment) {
   for (Entry& entry : entries_) {
     if (entry.operand) entry.operand->begin_segment(segment);
+    entry.state->begin_segment(segment);
   }
 }
 
@@ -48,6 +55,10 @@ void Measures::add(std::span<const uint32_t> docs, const uint32_t* groups) {
 }
 
 void Measures::add(Entry& entry, std::span<const uint32_t> docs, const uint32_t* groups) {
+  if (entry.spec.function() == Spec::FIRST) {
+    std::ranges::copy(docs, values_.begin());
+    return entry.state->add(groups, values_.data(), docs.size());
+  }
   const StepValues* filter = entry.spec.has_filter() ? &program_.evaluate(entry.spec.filter()) : nullptr;
   if (!entry.operand && filter == nullptr) return entry.state->add(groups, nullptr, docs.size());
   size_t count = 0;
@@ -63,7 +74,7 @@ void Measures::add(Entry& entry, std::span<const uint32_t> docs, const uint32_t*
     return flush(entry, count, true);
   }
   const StepValues& operand = entry.operand ? program_.evaluate(entry.spec.step()) : *filter;
-  if (filter == nullptr && !spec_.has_partition() && std::memchr(operand.nulls.data(), 1, docs.size()) == nullptr)
+  if (filter == nullptr && !omits_values(entry) && std::memchr(operand.nulls.data(), 1, docs.size()) == nullptr)
     return entry.state->add(groups, entry.operand->of(operand.values.data(), docs.size(), values_.data()), docs.size());
   for (size_t i = 0; i < docs.size(); ++i) {
     groups_[count] = owner_at(groups, i);
@@ -74,11 +85,14 @@ void Measures::add(Entry& entry, std::span<const uint32_t> docs, const uint32_t*
 }
 
 void Measures::flush(Entry& entry, size_t count, bool has_groups) {
-  if (spec_.has_partition() && entry.is_distinct()) {
+  if (omits_values(entry)) {
+    const std::string& bits = entry.spec.hash_filter();
     for (size_t i = 0, all = std::exchange(count, 0); i < all; ++i) {
       groups_[count] = groups_[i];
       values_[count] = values_[i];
-      count += is_in_partition(entry.operand->hash(values_[i]), spec_);
+      const uint64_t hash = entry.operand->hash(values_[i]);
+      count += is_in_partition(hash, spec_.partition()) &&
+               (bits.empty() || (bits[hash / 8 % bits.size()] >> hash % 8 & 1) != 0);
     }
   }
   if (entry.operand) entry.operand->of(values_.data(), count, values_.data());
@@ -95,8 +109,8 @@ void Measures::add_rows(std::span<const uint32_t> groups, const uint32_t* rows) 
 
 bool Measures::can_add_segment() const {
   return std::ranges::all_of(entries_, [this](const Entry& entry) {
-    if (entry.spec.has_filter() || !entry.operand) return !entry.spec.has_filter();
     const Spec::Function function = entry.spec.function();
+    if (entry.spec.has_filter() || !entry.operand) return !entry.spec.has_filter() && function == Spec::COUNT;
     return program_.column(entry.spec.step()) != nullptr &&
            (function == Spec::DISTINCT ? entry.operand->terms() != nullptr
                                        : function == Spec::MIN || function == Spec::MAX);
@@ -124,9 +138,9 @@ void Measures::merge(Measures& other, std::span<const uint32_t> groups) {
   for (size_t i = 0; i < entries_.size(); ++i) entries_[i].state->merge(*other.entries_[i].state, groups);
 }
 
-uint64_t Measures::bytes() const noexcept {
+uint64_t Measures::bytes(bool of_distinct) const noexcept {
   uint64_t sum = 0;
-  for (const Entry& entry : entries_) sum += is_divided(entry) ? entry.state->bytes() : 0;
+  for (const Entry& entry : entries_) sum += entry.is_distinct() == of_distinct ? entry.state->bytes() : 0;
   return sum;
 }
 
@@ -134,10 +148,11 @@ std::span<const int64_t> Measures::counts(uint32_t measure) {
   return measure < entries_.size() ? entries_[measure].state->counts() : std::span<int64_t>();
 }
 
-void Measures::write(std::span<const uint32_t> groups, TableWriter& divided, TableWriter& whole, v1::Table& table) {
+void Measures::write(std::span<const uint32_t> groups, TableWriter& of_values, TableWriter& of_groups,
+                     v1::Table& table) {
   for (Entry& entry : entries_) {
     const bool has_only_counts = entry.spec.function() == Spec::DISTINCT && spec_.is_final();
-    entry.state->write(groups, is_divided(entry) && !has_only_counts ? divided : whole, table);
+    entry.state->write(groups, entry.is_distinct() && !has_only_counts ? of_values : of_groups, table);
   }
 }
 

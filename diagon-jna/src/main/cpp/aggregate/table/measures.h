@@ -27,17 +27,18 @@ class Measures {
   void add_segment(uint32_t max_doc);
 
   void merge(Measures& other, std::span<const uint32_t> groups);
-  uint64_t bytes() const noexcept;
+  // The memory of the measures with distinct values, or of the others.
+  uint64_t bytes(bool of_distinct) const noexcept;
   // Empty unless the measure is a count.
   std::span<const int64_t> counts(uint32_t measure);
-  // divided: for the columns that a partition divides. whole: for the others.
-  void write(std::span<const uint32_t> groups, TableWriter& divided, TableWriter& whole, v1::Table& table);
+  // of_values: for the lists of distinct values. of_groups: for the other columns.
+  void write(std::span<const uint32_t> groups, TableWriter& of_values, TableWriter& of_groups, v1::Table& table);
 
  private:
   using Spec = v1::TableAggregation::Measure;
   struct Entry {
     const Spec& spec;
-    std::optional<ShardValues> operand{};  // a count of rows has none
+    std::optional<ShardValues> operand{};  // COUNT and FIRST have none
     std::unique_ptr<Measure> state{};
 
     bool is_distinct() const noexcept {
@@ -45,7 +46,9 @@ class Measures {
     }
   };
 
-  bool is_divided(const Entry& entry) const noexcept { return !has_distinct_ || entry.is_distinct(); }
+  bool omits_values(const Entry& entry) const noexcept {
+    return entry.is_distinct() && (omits_hashes(spec_.partition()) || !entry.spec.hash_filter().empty());
+  }
   void add(Entry& entry, std::span<const uint32_t> docs, const uint32_t* groups);
   // Passes the first values of the buffers, which are those of the segment.
   void flush(Entry& entry, size_t count, bool has_groups);

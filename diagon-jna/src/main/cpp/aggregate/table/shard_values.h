@@ -54,8 +54,13 @@ class ShardValues {
   const uint64_t* hashes_ = nullptr;
 };
 
-inline bool is_in_partition(uint64_t hash, const v1::TableAggregation& spec) noexcept {
-  return hash >> 32 >= spec.partition().from() && hash >> 32 < spec.partition().to();
+// False if the partition is not set, or has all hashes.
+inline bool omits_hashes(const v1::TableAggregation::Partition& partition) noexcept {
+  return partition.from() > 0 || (partition.to() > 0 && partition.to() <= UINT32_MAX);
+}
+
+inline bool is_in_partition(uint64_t hash, const v1::TableAggregation::Partition& partition) noexcept {
+  return !omits_hashes(partition) || (hash >> 32 >= partition.from() && hash >> 32 < partition.to());
 }
 
 }  // namespace diagon

@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <cstring>
 
+#include "base/hash.h"
+
 namespace diagon {
 namespace {
 
@@ -38,7 +40,41 @@ std::vector<uint32_t> renumber_ordinals(std::vector<int64_t>& ordinals, uint32_t
   return distinct;
 }
 
+// Reads the terms of ascending ordinals: by a scan if they are dense, and else by lookups.
+class AscendingTerms {
+ public:
+  AscendingTerms(const TermDictionary& terms, std::span<const uint32_t> ordinals)
+      : terms_(terms), scans_(!ordinals.empty() && ordinals.size() * kStepsPerLookup > ordinals.back()) {}
+
+  // Valid until the next call.
+  std::string_view read(uint32_t ordinal) {
+    if (scans_) {
+      while (each_.next() && each_.ordinal() < ordinal) continue;
+      return each_.term();
+    }
+    buffer_.clear();
+    terms_.append_term(terms_.locate(ordinal), buffer_);
+    return buffer_;
+  }
+
+ private:
+  static constexpr size_t kStepsPerLookup = 4;
+
+  const TermDictionary& terms_;
+  const bool scans_;
+  TermIterator each_{terms_};
+  std::string buffer_;
+};
+
 }  // namespace
+
+void replace_by_hashes(std::vector<int64_t>& ordinals, const TermDictionary& terms) {
+  const std::vector<uint32_t> distinct = renumber_ordinals(ordinals, terms.size());
+  AscendingTerms texts(terms, distinct);
+  std::vector<uint64_t> hashes(distinct.size());
+  for (size_t i = 0; i < distinct.size(); ++i) hashes[i] = murmur3_64(texts.read(distinct[i]));
+  for (int64_t& each : ordinals) each = static_cast<int64_t>(hashes[each]);
+}
 
 bool TableWriter::admit(uint64_t values) {
   const bool fits = max_bytes_ == 0 || bytes_ + values * sizeof(int64_t) <= max_bytes_;
@@ -53,8 +89,9 @@ void TableWriter::write(TableColumn column, const TermDictionary* terms, v1::Tab
   if (column.nulls.empty() && column.ends.empty() && terms == nullptr &&
       std::ranges::adjacent_find(column.values, std::not_equal_to()) == column.values.end())
     column.values.resize(std::min<size_t>(column.values.size(), 1));
-  if (!admit(column.values.size())) return;
-  bytes_ += column.values.size() * sizeof(int64_t);
+  const bool is_packed = counts_packed_ && column.ends.empty();
+  if (!is_packed && !admit(column.values.size())) return;
+  if (!is_packed) bytes_ += column.values.size() * sizeof(int64_t);
   reserve_memory(context_, column.values.size() * sizeof(int64_t));
   if (!column.nulls.empty()) {
     // A null takes the value of another row. So it widens no number, and adds no text of a hidden document.
@@ -68,29 +105,25 @@ void TableWriter::write(TableColumn column, const TermDictionary* terms, v1::Tab
   if (terms != nullptr && !column.values.empty()) write_texts(column, *terms, out);
   write_longs(column.values, *out.mutable_values());
   if (!column.ends.empty()) write_longs(column.ends, *out.mutable_ends());
+  if (is_packed) bytes_ += out.values().data().size() + out.nulls().data().size() + out.text_count() * sizeof(int64_t);
 }
 
 void TableWriter::write_texts(TableColumn& column, const TermDictionary& terms, v1::TableColumn& out) {
-  constexpr size_t kStepsPerLookup = 4, kTextsPerCheck = 256;
+  constexpr size_t kTextsPerCheck = 256;
   const std::vector<uint32_t> ordinals = renumber_ordinals(column.values, terms.size());
-  const bool scans = ordinals.size() * kStepsPerLookup > ordinals.back();
   std::string& texts = *out.mutable_texts();
   std::vector<int64_t> ends;
-  TermIterator each(terms);
+  AscendingTerms reader(terms, ordinals);
+  auto unread_bytes = [&] { return (ordinals.size() - ends.size()) * texts.size() / ends.size(); };
   for (size_t counted = 0; uint32_t ordinal : ordinals) {
-    if (scans) {
-      while (each.next() && each.ordinal() < ordinal) continue;
-      texts += each.term();
-    } else {
-      terms.append_term(terms.locate(ordinal), texts);
-    }
+    texts += reader.read(ordinal);
     ends.push_back(std::ssize(texts));
     if (ends.size() % kTextsPerCheck != 0 && ends.size() < ordinals.size()) continue;
     reserve_memory(context_, texts.size() - counted);
     bytes_ += texts.size() - std::exchange(counted, texts.size());
-    if (is_full()) break;
+    if (max_bytes_ != 0 && bytes_ + unread_bytes() / 2 > max_bytes_) break;  // half, because it is an estimate
   }
-  bytes_ += (ordinals.size() - ends.size()) * texts.size() / ends.size();
+  bytes_ += unread_bytes();
   out.set_text_count(static_cast<uint32_t>(ends.size()));
   write_longs(ends, *out.mutable_text_ends());
 }

@@ -22,11 +22,16 @@ struct TableColumn {
   void end_list() { ends.push_back(std::ssize(values)); }
 };
 
+// Replaces each ordinal by the hash of its text, which is that of ShardValues.
+void replace_by_hashes(std::vector<int64_t>& ordinals, const TermDictionary& terms);
+
 // Writes the columns of a response, and counts its size as TableAggregation.max_bytes does. Above that limit it only
 // estimates the size.
 class TableWriter {
  public:
-  TableWriter(uint64_t max_bytes, const AggregationContext& context) : max_bytes_(max_bytes), context_(context) {}
+  // counts_packed: see TableAggregation.is_sorted.
+  TableWriter(uint64_t max_bytes, const AggregationContext& context, bool counts_packed = false)
+      : max_bytes_(max_bytes), context_(context), counts_packed_(counts_packed) {}
 
   // terms: has the values as its ordinals; null: they are numbers.
   void write(TableColumn column, const TermDictionary* terms, v1::Table& table);
@@ -40,6 +45,7 @@ class TableWriter {
 
   const uint64_t max_bytes_;
   const AggregationContext& context_;
+  const bool counts_packed_;
   uint64_t bytes_ = 0;
 };
 

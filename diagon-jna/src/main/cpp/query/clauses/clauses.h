@@ -103,6 +103,7 @@ WeightPtr compile_derived(Compiler& compiler, const v1::Query& query, float boos
 WeightPtr compile_expr(Compiler& compiler, const v1::ExprQuery& query);
 WeightPtr compile_computed(Compiler& compiler, const v1::Program& spec);
 WeightPtr compile_doc_range(Compiler& compiler, const v1::DocRangeQuery& range);
+WeightPtr compile_doc_list(Compiler& compiler, const v1::DocListQuery& list);
 WeightPtr compile_geo(Compiler& compiler, const v1::GeoQuery& query, float boost);
 WeightPtr compile_percolate(Compiler& compiler, const v1::PercolateQuery& query);
 WeightPtr compile_geo_shape(Compiler& compiler, const v1::GeoShapeQuery& query, float boost);

@@ -1,6 +1,7 @@
 // The queries of SQL and PPL.
 #include "query/clauses/clauses.h"
 #include "query/computed/program.h"
+#include "query/scorers/doc_set.h"
 #include "query/scorers/two_phase_scorer.h"
 #include "query/scorers/window_scorer.h"
 
@@ -56,6 +57,23 @@ WeightPtr compile_doc_range(Compiler& compiler, const v1::DocRangeQuery& range) 
     const uint32_t from = std::clamp(range.from(), base, end), to = std::clamp(range.to(), from, end);
     if (from == to) return nullptr;
     return std::make_unique<DocRangeScorer>(from - base, to - base, end - base);
+  });
+}
+
+WeightPtr compile_doc_list(Compiler& compiler, const v1::DocListQuery& list) {
+  const Snapshot& snapshot = compiler.snapshot();
+  const auto own = std::ranges::find_if(list.shards(), [&](const auto& shard) {
+    return shard.index() == snapshot.name().index && shard.number() == snapshot.name().number;
+  });
+  if (own == list.shards().end()) return match_none_weight();
+  return filter_weight([&snapshot, docs = own->docs()](size_t segment) -> std::unique_ptr<Scorer> {
+    const uint32_t base = snapshot.base_of(segment), max_doc = snapshot.segment(segment).max_doc();
+    auto found = std::make_shared<DocSet>(max_doc);
+    for (uint32_t doc : docs) {
+      if (doc >= base && doc - base < max_doc) found->add(doc - base);
+    }
+    found->finish();
+    return doc_set_scorer(std::move(found));
   });
 }
 

@@ -30,6 +30,18 @@ public record FeatureGate(Map<String, Integer> levels) {
             Map.entry("diagon.v1.Aggregation.table", 1),
             Map.entry("diagon.v1.PartialAggregation.table", 1),
             Map.entry("diagon.v1.ShardSearchRequest.complete_fields", 1),
+            // Sorted groups, and the first rows of each. An older coordinator ignores the last three.
+            Map.entry("diagon.v1.Query.doc_list", 2),
+            Map.entry("diagon.v1.TableAggregation.is_sorted", 2),
+            Map.entry("diagon.v1.TableAggregation.group_partition", 2),
+            Map.entry("diagon.v1.TableAggregation.Measure.Function.FIRST", 2),
+            Map.entry("diagon.v1.TableAggregation.Measure.order", 2),
+            Map.entry("diagon.v1.TableAggregation.Measure.rows", 2),
+            Map.entry("diagon.v1.TableAggregation.Measure.as_hashes", 2),
+            Map.entry("diagon.v1.TableAggregation.Measure.hash_filter", 2),
+            Map.entry("diagon.v1.ShardTables.groups", 1),
+            Map.entry("diagon.v1.ShardTables.unique_measures", 1),
+            Map.entry("diagon.v1.ShardTables.shard", 1),
             // An older data node counts these readers as scrolls.
             Map.entry("diagon.v1.OpenReadersRequest.ends_with_request", 1),
             // An older master ignores them.

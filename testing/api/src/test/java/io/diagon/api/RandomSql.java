@@ -73,7 +73,25 @@ final class RandomSql {
         String from = " FROM " + table + (random.nextInt(4) == 0 ? "" : " WHERE " + condition(3));
         String field = pick(FIELDS);
         String keys = pick(List.of(key(), key() + ", " + key()));
-        return switch (random.nextInt(8)) {
+        return switch (random.nextInt(10)) {
+            case 8, 9 ->
+                ("SELECT * FROM (SELECT id, %s, row_number() OVER (%s ORDER BY %s%s, id) AS r%s) x"
+                                + " WHERE r %s ORDER BY id")
+                        .formatted(
+                                field,
+                                pick(List.of("", "PARTITION BY k1", "PARTITION BY " + keys, "PARTITION BY " + keys)),
+                                key(),
+                                direction(),
+                                from,
+                                pick(List.of(
+                                        "= 1",
+                                        "= 1",
+                                        "= 2",
+                                        "<= 3",
+                                        "< 2 AND id > 9",
+                                        "IN (1, 5)",
+                                        "= 1 OR id = 7",
+                                        "> 1")));
             case 5, 6 ->
                 "SELECT %s, %s, %s, %s%s GROUP BY 1, 2 ORDER BY %s LIMIT %d"
                         .formatted(
@@ -87,7 +105,7 @@ final class RandomSql {
             case 0 -> "SELECT id, " + field + from;
             case 1 ->
                 "SELECT id" + from + " ORDER BY " + key()
-                        + pick(List.of("", " DESC", " NULLS LAST", " DESC NULLS FIRST")) + ", id LIMIT "
+                        + direction() + ", id LIMIT "
                         + random.nextInt(20) + " OFFSET " + random.nextInt(3);
             case 2 -> "SELECT " + aggregate() + ", " + aggregate() + from;
             case 3 -> "SELECT " + keys + ", " + aggregate() + from + " GROUP BY " + keys;
@@ -96,6 +114,23 @@ final class RandomSql {
                 "SELECT a.id, a.%s FROM %s a %s JOIN (SELECT id + 1 AS next%s) b ON a.id = b.next"
                         .formatted(field, table, pick(List.of("", "LEFT", "RIGHT")), from);
         };
+    }
+
+    /** A query of PPL. Its rows have a total order. */
+    String dedup(String table) {
+        return "source=%s | eval low = lower(k1) | sort %s %s, id | dedup %d %s keepempty=%b | %s"
+                .formatted(
+                        table,
+                        pick(List.of("+", "-")),
+                        pick(FIELDS),
+                        1 + random.nextInt(2),
+                        pick(List.of(pick(FIELDS), "k1", "low", "i1, t1")),
+                        random.nextBoolean(),
+                        pick(List.of("head 5", "streamstats count() as position", "stats list(id)")));
+    }
+
+    private String direction() {
+        return pick(List.of("", " DESC", " NULLS LAST", " DESC NULLS FIRST"));
     }
 
     private String key() {

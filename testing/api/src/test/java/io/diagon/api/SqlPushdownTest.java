@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.testing.Suite;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -20,7 +21,10 @@ class SqlPushdownTest extends SharedClusterTest {
         return queries.stream()
                 .map(query -> RandomSql.rows(
                         query,
-                        rest.send("POST", "/_plugins/_sql", SqlTest.body(query).toString())
+                        rest.send(
+                                        "POST",
+                                        query.startsWith("source") ? "/_plugins/_ppl" : "/_plugins/_sql",
+                                        SqlTest.body(query).toString())
                                 .json()))
                 .toList();
     }
@@ -40,8 +44,8 @@ class SqlPushdownTest extends SharedClusterTest {
                             .mapToObj(id -> "{\"index\": {\"_id\": \"" + id + "\"}}\n" + random.document(id) + "\n")
                             .collect(Collectors.joining()));
         }
-        List<String> queries = Stream.generate(() -> random.query("rows"))
-                .limit(Integer.getInteger("diagon.searches", Suite.volume(80, 20_000)))
+        List<String> queries = IntStream.range(0, Integer.getInteger("diagon.searches", Suite.volume(90, 20_000)))
+                .mapToObj(i -> i % 8 == 0 ? random.dedup("rows") : random.query("rows"))
                 .toList();
         assertSameRows(queries);
     }
@@ -52,7 +56,8 @@ class SqlPushdownTest extends SharedClusterTest {
 
     /**
      * A small limit of memory makes partitions and pages of these rows. The frequent values of {@code routed} are each
-     * in one shard. An array in a late page makes the rest come as hits.
+     * in one shard. An array in a late page makes the rest come as hits. A few values of {@code wide}
+     * repeat, and {@code three} makes several batches of groups.
      */
     @ParameterizedTest
     @MethodSource("numbersOfShards")
@@ -67,11 +72,11 @@ class SqlPushdownTest extends SharedClusterTest {
                 IntStream.range(0, size)
                         .mapToObj(n -> """
             {"index": {"routing": "%d"}}
-            {"n": %s, "wide": "%s", "skewed": %d, "routed": %d}
+            {"n": %s, "wide": "%s", "skewed": %d, "routed": %d, "three": [1, 2, 3]}
             """.formatted(
                                         n % 11,
                                         n == size - 99 ? List.of(n) : n,
-                                        n + "x".repeat(200),
+                                        (n % (size - 9)) + "x".repeat(200),
                                         n % 4 == 0 ? n % 7 : n,
                                         n % 4 == 0 ? n % 11 : n))
                         .collect(Collectors.joining()));
@@ -84,9 +89,26 @@ class SqlPushdownTest extends SharedClusterTest {
                         "SELECT sum(crc32(wide) + n) FROM large WHERE n > 100",
                         "SELECT skewed, count(*), sum(n) FROM large GROUP BY 1 ORDER BY 2 DESC LIMIT 3",
                         "SELECT routed, count(DISTINCT n) FROM large GROUP BY 1 ORDER BY 2 DESC LIMIT 3",
+                        "SELECT sum(c), count(*) FROM (SELECT count(DISTINCT n) AS c FROM large GROUP BY wide) t",
+                        "SELECT three, n % 7001, count(*) FROM large GROUP BY 1, 2 ORDER BY 3 DESC, 2, 1 LIMIT 9",
+                        "source=large | sort - n | dedup wide | stats count(), sum(n)",
+                        "source=large | sort - n | eval k = n % 5 | dedup 2 k | fields n",
                         "SELECT n / 1000, count(*) FROM large GROUP BY 1")
                 .map(query -> query.replace("large", "large" + shards))
                 .toList());
+    }
+
+    @Test
+    void onlyTheFirstRowsOfEachGroupLeaveTheEngine() throws Exception {
+        fill("firsts", 0, 3);
+        Map.of(
+                        "sql", "SELECT * FROM (SELECT row_number() OVER (PARTITION BY n) r FROM firsts) x WHERE r = 1",
+                        "ppl", "source=firsts | sort - n | dedup 2 n keepempty=true")
+                .forEach((language, query) -> assertThat(rest.post(
+                                        "/_plugins/_" + language + "/_explain",
+                                        SqlTest.body(query).toString())
+                                .toString())
+                        .contains("FirstRowsScan"));
     }
 
     private static void assertSameRows(List<String> queries) throws Exception {

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.RelFieldCollation;
@@ -66,8 +67,11 @@ public record OperatorPlanner(Pushdown pushdown) {
             return (pushdown == Pushdown.NONE ? rows : rows.limitedTo(maxRows)).toOperator();
         }
         return switch (node) {
-            case LogicalFilter filter -> new Filter(operator(filter.getInput()), filter.getCondition());
-            case LogicalProject project when project.containsOver() -> windows(project);
+            case LogicalFilter filter ->
+                new FirstRowsPlanner(this, filter)
+                        .plan(maxRows)
+                        .orElseGet(() -> new Filter(operator(filter.getInput()), filter.getCondition()));
+            case LogicalProject project when project.containsOver() -> windows(project, this::operator);
             case LogicalProject project -> new Project(operator(project.getInput(), maxRows), project.getProjects());
             case LogicalSort sort -> sort(sort, maxRows);
             case LogicalAggregate aggregate ->
@@ -90,13 +94,14 @@ public record OperatorPlanner(Pushdown pushdown) {
     }
 
     /** Returns empty unless the node is a search with expressions over its hits. */
-    private Optional<Pending> pending(RelNode node) {
+    Optional<Pending> pending(RelNode node) {
         return switch (node) {
             case LogicalTableScan scan ->
                 Optional.of(new Pending(
                         ((IndexTable) scan.getTable()).search(pushdown),
                         List.of(),
-                        RelTypes.REX.identityProjects(scan.getRowType())));
+                        RelTypes.REX.identityProjects(scan.getRowType()),
+                        List.of()));
             case LogicalFilter filter ->
                 pending(filter.getInput())
                         .flatMap(input -> input.substitute(List.of(filter.getCondition()))
@@ -104,8 +109,8 @@ public record OperatorPlanner(Pushdown pushdown) {
             case LogicalProject project
             when !project.containsOver() ->
                 pending(project.getInput())
-                        .flatMap(input -> input.substitute(project.getProjects())
-                                .map(columns -> new Pending(input.search(), input.conditions(), columns)));
+                        .flatMap(
+                                input -> input.substitute(project.getProjects()).map(input::with));
             case LogicalSort sort when sort.offset == null && sort.fetch == null -> sorted(sort);
             default -> Optional.empty();
         };
@@ -113,17 +118,7 @@ public record OperatorPlanner(Pushdown pushdown) {
 
     private Optional<Pending> sorted(LogicalSort sort) {
         List<RelFieldCollation> keys = sort.getCollation().getFieldCollations();
-        return pending(sort.getInput())
-                .filter(_ -> pushdown != Pushdown.NONE)
-                .flatMap(input -> keys.isEmpty()
-                        ? Optional.of(input)
-                        : input.search()
-                                .sortedBy(
-                                        keys.stream()
-                                                .map(key -> input.columns().get(key.getFieldIndex()))
-                                                .toList(),
-                                        keys)
-                                .map(input::with));
+        return pending(sort.getInput()).filter(_ -> pushdown != Pushdown.NONE).flatMap(input -> input.sortedBy(keys));
     }
 
     private Operator sort(LogicalSort sort, int maxRows) {
@@ -141,7 +136,7 @@ public record OperatorPlanner(Pushdown pushdown) {
     }
 
     /** Each window function appends a column. */
-    private Operator windows(LogicalProject written) {
+    Operator windows(LogicalProject written, Function<RelNode, Operator> source) {
         Optional<LogicalProject> overObjects = NestedWindows.rewrite(written);
         LogicalProject project = overObjects.orElse(written);
         List<Integer> used =
@@ -164,7 +159,7 @@ public record OperatorPlanner(Pushdown pushdown) {
                 project.getInput(),
                 used.stream().<RexNode>map(i -> RexInputRef.of(i, input)).toList(),
                 Set.of());
-        Operator rows = operator(overObjects.isPresent() ? Trimmer.trimAll(needed) : needed);
+        Operator rows = source.apply(overObjects.isPresent() ? Trimmer.trimAll(needed) : needed);
         for (RexOver window : windows) {
             rows = RunningWindow.supports(window) ? new RunningWindow(rows, window) : new Window(rows, window);
         }

@@ -9,7 +9,11 @@ import io.diagon.sql.value.RelTypes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.calcite.plan.RelOptUtil;
+import org.apache.calcite.rel.RelFieldCollation;
+import org.apache.calcite.rex.RexFieldCollation;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexNode;
 import org.apache.calcite.rex.RexShuttle;
@@ -20,8 +24,9 @@ import org.apache.calcite.rex.RexUtil;
  * are over the columns of the table.
  *
  * @param conditions that the engine cannot test
+ * @param order the sort of the search
  */
-record Pending(Search search, List<RexNode> conditions, List<RexNode> columns) {
+record Pending(Search search, List<RexNode> conditions, List<RexNode> columns, List<RexFieldCollation> order) {
     /** Substitution can double the size of an expression at each level. */
     private static final int MAX_NODES = 20_000;
 
@@ -51,20 +56,41 @@ record Pending(Search search, List<RexNode> conditions, List<RexNode> columns) {
                 rest.add(part);
             }
         }
-        return new Pending(narrowed, rest, columns);
+        return new Pending(narrowed, rest, columns, order);
     }
 
-    Pending with(Search other) {
-        return new Pending(other, conditions, columns);
+    Pending with(List<RexNode> otherColumns) {
+        return new Pending(search, conditions, otherColumns, order);
+    }
+
+    /** Returns empty if the engine cannot sort by these columns. */
+    Optional<Pending> sortedBy(List<RelFieldCollation> keys) {
+        List<RexNode> values =
+                keys.stream().map(key -> columns.get(key.getFieldIndex())).toList();
+        Stream<RexFieldCollation> first = keys.stream()
+                .map(key -> Windows.key(
+                        columns.get(key.getFieldIndex()),
+                        key.direction.isDescending(),
+                        key.nullDirection == RelFieldCollation.NullDirection.FIRST));
+        return search.sortedBy(values, keys)
+                .map(sorted -> new Pending(
+                        sorted,
+                        conditions,
+                        columns,
+                        Stream.concat(first, order.stream()).toList()));
     }
 
     /** Limits the search, unless conditions still filter its rows afterwards. */
     Pending limitedTo(int rows) {
-        return conditions.isEmpty() ? with(search.limitedTo(rows)) : this;
+        return conditions.isEmpty() ? new Pending(search.limitedTo(rows), conditions, columns, order) : this;
     }
 
     /** The scan reads only the fields that are still needed. */
     Operator toOperator() {
+        return toOperator(scan -> scan);
+    }
+
+    Operator toOperator(Function<Scan, Operator> source) {
         List<Integer> used = RelOptUtil.InputFinder.bits(columns, RexUtil.composeConjunction(RelTypes.REX, conditions))
                 .asList();
         RexShuttle overScan = new RexShuttle() {
@@ -73,8 +99,8 @@ record Pending(Search search, List<RexNode> conditions, List<RexNode> columns) {
                 return new RexInputRef(used.indexOf(column.getIndex()), column.getType());
             }
         };
-        Operator rows =
-                new Scan(search, used.stream().map(search.table().fields()::get).toList());
+        Operator rows = source.apply(
+                new Scan(search, used.stream().map(search.table().fields()::get).toList()));
         if (!conditions.isEmpty()) {
             rows = new Filter(rows, RexUtil.composeConjunction(RelTypes.REX, overScan.apply(conditions)));
         }

@@ -69,11 +69,16 @@ record Windows(ExpressionPlanner outer) {
     }
 
     private static RexFieldCollation key(ExpressionPlanner inner, Expr.Order order) {
-        SqlKind nulls = order.hasNullsFirst() ? SqlKind.NULLS_FIRST : SqlKind.NULLS_LAST;
         RexNode key = inner.plan(order.key());
-        return new RexFieldCollation(
+        return key(
                 inner.addresses().isAddress(order.key(), key) ? AddressOrder.key(key) : key,
-                order.isDescending() ? Set.of(SqlKind.DESCENDING, nulls) : Set.of(nulls));
+                order.isDescending(),
+                order.hasNullsFirst());
+    }
+
+    static RexFieldCollation key(RexNode value, boolean isDescending, boolean hasNullsFirst) {
+        SqlKind nulls = hasNullsFirst ? SqlKind.NULLS_FIRST : SqlKind.NULLS_LAST;
+        return new RexFieldCollation(value, isDescending ? Set.of(SqlKind.DESCENDING, nulls) : Set.of(nulls));
     }
 
     private static RexWindowBound bound(int rows) {

@@ -41,7 +41,8 @@ public record Sort(Operator input, List<RelFieldCollation> keys, int end) implem
         Operator.emit(execution, rows, sink);
     }
 
-    static Comparator<Object[]> order(List<RelFieldCollation> keys, Execution execution) {
+    /** Compares rows by these keys. */
+    public static Comparator<Object[]> order(List<RelFieldCollation> keys, Execution execution) {
         return (one, other) -> {
             execution.step();
             for (RelFieldCollation key : keys) {

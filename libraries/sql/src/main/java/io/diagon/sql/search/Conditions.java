@@ -281,7 +281,7 @@ record Conditions(Search search) {
                 .build();
     }
 
-    private static Query not(Query query) {
+    static Query not(Query query) {
         return bool(BoolQuery.newBuilder().addMustNot(query));
     }
 
@@ -289,7 +289,7 @@ record Conditions(Search search) {
         return bool(BoolQuery.newBuilder().addAllMust(queries));
     }
 
-    private static Query any(List<Query> queries) {
+    static Query any(List<Query> queries) {
         return queries.isEmpty()
                 ? Queries.matchNone()
                 : bool(BoolQuery.newBuilder().addAllShould(queries));

@@ -1,158 +1,125 @@
 package io.diagon.sql.search;
 
-import io.diagon.error.ErrorCode;
-import io.diagon.error.SearchException;
-import io.diagon.memory.MemoryAccount;
+import io.diagon.memory.RequestMemory;
+import io.diagon.protocol.aggregation.ShardTables;
 import io.diagon.protocol.aggregation.TableAggregation;
 import io.diagon.protocol.aggregation.TableAggregation.Partition;
 import io.diagon.sql.run.Cluster;
 import io.diagon.sql.run.Execution;
 import io.diagon.sql.run.HashAggregate;
+import io.diagon.sql.table.GroupBatch;
 import io.diagon.sql.table.GroupColumn;
 import io.diagon.sql.table.GroupOrder;
 import io.diagon.sql.table.GroupPage;
+import io.diagon.sql.table.TopGroups;
 import io.diagon.sql.table.Totals;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/**
- * One run of a {@link GroupSearch}. Mostly one search has all groups. If a shard has too many, the hashes of the keys
- * are divided into partitions, and each gets a search of its own. That reads the matches again, but bounds the memory
- * of shards and coordinator.
- */
+/** One run of a {@link GroupSearch}. It passes the groups on batch by batch, and keeps only those of a limit. */
 final class GroupMerge {
-    private static final Partition ALL_HASHES =
-            Partition.newBuilder().setTo(1L << Integer.SIZE).build();
-    private static final int MAX_PARTS = 64;
+    /** Of a group in {@link KeptGroups}. */
+    private static final int KEPT_BYTES = 200;
 
     private final GroupSearch plan;
     private final Execution execution;
     private final Predicate<Object[]> sink;
+    private final Partitions partitions;
     private final TableAggregation.Builder table;
-
-    /** Null while each group is in one page. Then a page is passed on and forgotten. */
-    private Regrouping.@Nullable Groups kept;
-
-    private final List<Totals> keptTotals;
-    private boolean isFirstPage = true;
 
     GroupMerge(GroupSearch plan, Execution execution, Predicate<Object[]> sink) {
         this.plan = plan;
         this.execution = execution;
         this.sink = sink;
+        partitions = new Partitions(plan.search());
         table = plan.table();
-        kept = plan.regrouping() == null ? null : plan.regrouping().new Groups(execution);
-        keptTotals = newTotals();
     }
 
-    void run() {
-        if (read(ALL_HASHES) && kept != null) {
-            List<GroupColumn> columns = concat(kept.columns(), keptTotals);
-            emit(columns, select(columns, kept.size()));
-        }
-    }
-
-    /** Returns false when the sink needs no more rows. */
-    private boolean read(Partition hashes) {
-        if (!hashes.equals(ALL_HASHES)) {
+    /** Like the other methods, it returns false when the sink needs no more rows. */
+    boolean read(Partition hashes) {
+        if (table.hasGroupPartition()) {
+            table.setGroupPartition(hashes);
+        } else if (!hashes.equals(Partitions.ALL)) {
             table.setPartition(hashes);
         }
-        Cluster.Page response = execution
-                .cluster()
-                .search(
-                        plan.search().table().getName(),
-                        plan.search().body(table).build(),
-                        false);
-        if (table.getIsFinal() && response.shards().size() > 1) {
-            throw Pushdown.refusal("the indices have changed during the query");
+        Cluster.Page response = partitions.read(table);
+        if (plan.regrouping() != null) {
+            return emitKept(response);
+        } else if (!Partitions.fits(table, response)) {
+            return dividesGroups(response)
+                    ? partitions.divide(table, response, hashes).allMatch(this::read)
+                    : emitKept(response);
         }
-        if (response.maxBytes() > table.getMaxBytes()) {
-            return readParts(hashes, Math.min(MAX_PARTS, 1 + response.maxBytes() * 5 / 4 / table.getMaxBytes()));
+        GroupPage page = new GroupPage(response.shards(), table.getKeysCount(), response.memory());
+        if (plan.limit() == Integer.MAX_VALUE) {
+            return page.forEachBatch(table.getIsSorted(), batch -> emit(columns(batch), size(batch)));
         }
-        List<GroupRequest.Key> specs = plan.request().keys();
-        GroupPage page = new GroupPage(response.shards(), specs.size(), response.memory());
-        List<GroupColumn> keys = IntStream.range(0, specs.size())
-                .mapToObj(i -> page.key(i, specs.get(i).encoding()))
-                .toList();
-        if (kept != null) {
-            add(keptTotals, page, kept.add(page, keys), kept.size(), execution.memory());
-            isFirstPage = false;
+        TopGroups top = new TopGroups(plan.order(), plan.totalOrder(), plan.limit(), execution, response.memory());
+        int counts = table.getKeysCount() + table.getTopMeasure();
+        long[] maxIncomplete = {-1};
+        page.forEachBatch(table.getIsSorted(), batch -> {
+            List<GroupColumn> columns = columns(batch);
+            top.add(columns, size(batch));
+            if (table.hasTopMeasure()) {
+                maxIncomplete[0] = Math.max(maxIncomplete[0], batch.maxIncompleteCount(columns.get(counts)));
+            }
             return true;
-        }
-        List<Totals> totals = newTotals();
-        int count = keys.isEmpty() ? 1 : page.size();
-        add(totals, page, page.groupOfEachRow(), count, response.memory());
-        List<GroupColumn> columns = concat(keys, totals);
-        int[] groups = select(columns, count);
-        if (table.hasTopMeasure()
-                && count > 0
-                && !page.isCompleteUpTo(groups[groups.length - 1], totals.get(table.getTopMeasure()))) {
+        });
+        List<Object[]> rows = top.rows();
+        if (maxIncomplete[0] >= 0 && maxIncomplete[0] >= (Long) rows.getLast()[counts]) {
             table.clearLimit();
             return read(hashes);
         }
-        return emit(columns, groups);
+        return rows.stream().allMatch(this::emit);
     }
 
-    private boolean readParts(Partition hashes, long parts) {
-        long width = hashes.getTo() - hashes.getFrom();
-        if (width < parts) {
-            throw new SearchException(
-                    ErrorCode.CIRCUIT_BREAKING,
-                    "[request] Data too large, the groups of a shard exceed [" + table.getMaxBytes() + "] bytes");
-        }
-        execution.cluster().pin(plan.search().table().getName());
-        if (kept == null && plan.request().hasDistinct()) {
-            kept = Regrouping.ofSameKeys(plan.request()).new Groups(execution);
-            table.clearLimit();
-        }
-        return LongStream.range(0, parts)
-                .allMatch(i -> read(Partition.newBuilder()
-                        .setFrom(hashes.getFrom() + width * i / parts)
-                        .setTo(hashes.getFrom() + width * (i + 1) / parts)
-                        .build()));
+    /** Otherwise partitions divide the distinct values, because the groups are few enough to keep. */
+    private boolean dividesGroups(Cluster.Page response) {
+        double groups = response.shards().stream()
+                .mapToLong(ShardTables::getGroups)
+                .average()
+                .orElse(0);
+        return !plan.request().hasDistinct()
+                || (table.hasGroupPartition() && groups * KEPT_BYTES > table.getMaxBytes());
     }
 
-    private List<Totals> newTotals() {
-        return plan.request().metrics().stream()
-                .map(metric -> Totals.of(metric.function(), metric.encoding(), metric.percent()))
-                .toList();
+    private int size(GroupBatch batch) {
+        return table.getKeysCount() == 0 ? 1 : batch.size();
     }
 
-    /** Partitions of distinct values each have all rows, so only the first page counts for the other aggregates. */
-    private void add(List<Totals> totals, GroupPage page, int[] groups, int count, MemoryAccount memory) {
-        int column = plan.request().keys().size();
-        boolean hasNewRows = isFirstPage || !plan.request().hasDistinct();
-        for (int i = 0; i < totals.size(); i++) {
+    private List<GroupColumn> columns(GroupBatch batch) {
+        List<GroupColumn> columns = new ArrayList<>(plan.request().keysOf(batch));
+        int column = columns.size();
+        for (Totals totals : plan.request().newTotals()) {
             execution.step();
-            totals.get(i).grow(count, memory);
-            if (hasNewRows || plan.request().metrics().get(i).isDistinct()) {
-                totals.get(i).merge(page, column, groups, memory);
-            }
-            column += totals.get(i).width();
+            totals.grow(size(batch), batch.memory());
+            totals.merge(batch, column, batch.groupOfEachRow(), batch.memory());
+            column += totals.width();
+            columns.add(totals);
+        }
+        return columns;
+    }
+
+    private boolean emitKept(Cluster.Page response) {
+        try (RequestMemory memory = execution.cluster().memory().part()) {
+            KeptGroups kept = new KeptGroups(plan, execution, memory.inSteps());
+            kept.add(table.clone().clearLimit(), response);
+            return emit(kept.columns(), kept.size());
         }
     }
 
-    private static List<GroupColumn> concat(List<GroupColumn> keys, List<Totals> totals) {
-        return Stream.concat(keys.stream(), totals.stream()).toList();
-    }
-
-    private int[] select(List<GroupColumn> columns, int count) {
-        return plan.limit() == Integer.MAX_VALUE && count > HashAggregate.MAX_SORTED_GROUPS
-                ? IntStream.range(0, count).toArray()
-                : new GroupOrder(columns, plan.totalOrder(), execution).first(plan.limit(), count);
-    }
-
-    private boolean emit(List<GroupColumn> columns, int[] groups) {
-        for (int group : groups) {
-            execution.nextRow();
-            if (!sink.test(GroupColumn.row(columns, group))) {
-                return false;
-            }
+    private boolean emit(List<GroupColumn> columns, int count) {
+        IntStream groups = IntStream.range(0, count);
+        if (plan.limit() < Integer.MAX_VALUE || count <= HashAggregate.MAX_SORTED_GROUPS) {
+            groups = IntStream.of(new GroupOrder(columns, plan.totalOrder(), execution).first(plan.limit(), groups));
         }
-        return true;
+        return groups.allMatch(group -> emit(GroupColumn.row(columns, group)));
+    }
+
+    private boolean emit(Object[] row) {
+        execution.nextRow();
+        return sink.test(row);
     }
 }

@@ -6,10 +6,13 @@ import io.diagon.protocol.query.Program;
 import io.diagon.protocol.query.Step;
 import io.diagon.sql.function.Aggregate;
 import io.diagon.sql.table.Encoding;
+import io.diagon.sql.table.GroupBatch;
+import io.diagon.sql.table.GroupColumn;
+import io.diagon.sql.table.Totals;
 import io.diagon.sql.value.Type;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
+import java.util.stream.IntStream;
 import org.apache.calcite.rel.RelFieldCollation;
 import org.jspecify.annotations.Nullable;
 
@@ -57,8 +60,20 @@ record GroupRequest(List<Key> keys, List<Metric> metrics) {
         return keys.isEmpty() && metrics.stream().allMatch(metric -> metric.operand == null && metric.filter == null);
     }
 
-    TableAggregation.Builder toTable() {
-        SequencedMap<Step, Integer> steps = new LinkedHashMap<>();
+    List<GroupColumn> keysOf(GroupBatch batch) {
+        return IntStream.range(0, keys.size())
+                .mapToObj(i -> batch.key(i, keys.get(i).encoding))
+                .toList();
+    }
+
+    List<Totals> newTotals() {
+        return metrics.stream()
+                .map(metric -> Totals.of(metric.function, metric.encoding, metric.percent))
+                .toList();
+    }
+
+    /** @param steps the beginning of the program; see {@link Computation#addTo} */
+    TableAggregation.Builder toTable(SequencedMap<Step, Integer> steps) {
         TableAggregation.Builder table = TableAggregation.newBuilder().setIsGrouped(true);
         for (Key key : keys) {
             table.addKeys(TableAggregation.Key.newBuilder()
@@ -102,10 +117,14 @@ record GroupRequest(List<Key> keys, List<Metric> metrics) {
         List<RelFieldCollation> rest = order.subList(isByCount ? 1 : 0, order.size());
         if (rest.stream().allMatch(key -> key.getFieldIndex() < keys.size())) {
             table.setLimit(limit);
-            rest.forEach(key -> table.addOrder(TableAggregation.Order.newBuilder()
-                    .setKey(key.getFieldIndex())
-                    .setDescending(key.direction.isDescending())
-                    .setNullsLast(key.nullDirection != RelFieldCollation.NullDirection.FIRST)));
+            rest.forEach(key -> table.addOrder(order(key.getFieldIndex(), key)));
         }
+    }
+
+    static TableAggregation.Order.Builder order(int key, RelFieldCollation directions) {
+        return TableAggregation.Order.newBuilder()
+                .setKey(key)
+                .setDescending(directions.direction.isDescending())
+                .setNullsLast(directions.nullDirection != RelFieldCollation.NullDirection.FIRST);
     }
 }

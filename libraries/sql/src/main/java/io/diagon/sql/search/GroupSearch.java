@@ -7,6 +7,7 @@ import io.diagon.sql.run.Sort;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -24,6 +25,9 @@ import org.jspecify.annotations.Nullable;
 record GroupSearch(
         Search search, GroupRequest request, @Nullable Regrouping regrouping, List<RelFieldCollation> order, int limit)
         implements Operator {
+    /** For a higher limit, all groups go to the sort, which needs no heap for them. */
+    private static final int MAX_LIMIT = 100_000;
+
     @Override
     public void run(Execution execution, Predicate<Object[]> sink) {
         if (onlyCountsHits()) {
@@ -34,7 +38,7 @@ record GroupSearch(
             boolean _ = sink.test(
                     Collections.nCopies(request.metrics().size(), total).toArray());
         } else {
-            new GroupMerge(this, execution, sink).run();
+            new GroupMerge(this, execution, sink).read(Partitions.ALL);
         }
     }
 
@@ -52,9 +56,15 @@ record GroupSearch(
 
     /** The first request. */
     TableAggregation.Builder table() {
-        TableAggregation.Builder table = request.toTable()
+        TableAggregation.Builder table = request.toTable(new LinkedHashMap<>())
                 .setMaxBytes(search.table().maxBytesOfAShard())
                 .setIsFinal(regrouping == null && search.table().shards() == 1);
+        if (regrouping == null && search.table().isUpgraded()) {
+            table.setIsSorted(!table.getIsFinal());
+            if (request.hasDistinct()) {
+                table.setGroupPartition(Partitions.ALL);
+            }
+        }
         if (regrouping == null && limit < Integer.MAX_VALUE && !request.keys().isEmpty()) {
             request.limit(table, totalOrder(), limit);
         }
@@ -63,7 +73,7 @@ record GroupSearch(
 
     @Override
     public Operator limitedTo(List<RelFieldCollation> keys, int rows) {
-        return new GroupSearch(search, request, regrouping, keys, Math.max(1, rows));
+        return rows > MAX_LIMIT ? this : new GroupSearch(search, request, regrouping, keys, Math.max(1, rows));
     }
 
     @Override

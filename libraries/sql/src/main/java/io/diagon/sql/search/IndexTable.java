@@ -3,6 +3,7 @@ package io.diagon.sql.search;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
+import io.diagon.cluster.FeatureLevels;
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.SearchException;
@@ -230,6 +231,11 @@ public final class IndexTable extends RelOptAbstractTable {
 
     int shards() {
         return indices.stream().mapToInt(IndexMetadata::getNumberOfShards).sum();
+    }
+
+    /** False while a data node may have version 1.0, which neither sorts groups nor finds their first rows. */
+    boolean isUpgraded() {
+        return cluster.state().featureLevel() >= FeatureLevels.VERSION_1_1;
     }
 
     /** The limit of the tables in one response. */

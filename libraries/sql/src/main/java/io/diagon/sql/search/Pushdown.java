@@ -51,7 +51,8 @@ public enum Pushdown {
         return new SearchException(ErrorCode.UNSUPPORTED_OPERATION, reason);
     }
 
-    static void rethrowUnlessRefusal(SearchException failure) {
+    /** Returns only if the failure asks for less pushdown. */
+    public static void rethrowUnlessRefusal(SearchException failure) {
         if (failure.code() != ErrorCode.UNSUPPORTED_OPERATION) {
             throw failure;
         }

@@ -1,9 +1,10 @@
 package io.diagon.sql.search;
 
+import io.diagon.memory.MemoryAccount;
 import io.diagon.sql.run.Execution;
 import io.diagon.sql.run.Formula;
+import io.diagon.sql.table.GroupBatch;
 import io.diagon.sql.table.GroupColumn;
-import io.diagon.sql.table.GroupPage;
 import io.diagon.sql.value.RelTypes;
 import io.diagon.sql.value.Values;
 import java.util.ArrayList;
@@ -38,8 +39,10 @@ record Regrouping(List<RexNode> keys, RexNode condition) {
         private final Map<List<Object>, Integer> numbers = new HashMap<>();
         private final List<Object[]> byNumber = new ArrayList<>();
         private final Execution execution;
+        private final MemoryAccount memory;
 
-        Groups(Execution execution) {
+        Groups(Execution execution, MemoryAccount memory) {
+            this.memory = memory;
             this.execution = execution;
             if (keys.isEmpty()) {
                 numberOf(new Object[0]);
@@ -56,17 +59,17 @@ record Regrouping(List<RexNode> keys, RexNode condition) {
                     .toList();
         }
 
-        /** Returns the group of each row of the page, or -1. */
-        int[] add(GroupPage page, List<GroupColumn> parts) {
+        /** Returns the group of each row of the batch, or -1. */
+        int[] add(GroupBatch batch, List<GroupColumn> parts) {
             Formula[] formulas = Formula.all(keys, execution);
             Formula counts = Formula.of(condition, execution);
-            int[] ofFinerGroup = new int[page.size()];
+            int[] ofFinerGroup = new int[batch.size()];
             for (int finer = 0; finer < ofFinerGroup.length; finer++) {
                 execution.nextRow();
                 Object[] row = GroupColumn.row(parts, finer);
                 ofFinerGroup[finer] = counts.holds(row) ? numberOf(Formula.evaluateAll(formulas, row)) : -1;
             }
-            return IntStream.of(page.groupOfEachRow())
+            return IntStream.of(batch.groupOfEachRow())
                     .map(finer -> ofFinerGroup[finer])
                     .toArray();
         }
@@ -79,8 +82,8 @@ record Regrouping(List<RexNode> keys, RexNode condition) {
                 key[i] = Values.asKey(key[i]);
             }
             return numbers.computeIfAbsent(Arrays.asList(key), _ -> {
-                execution.memory().add(BYTES_OF_A_GROUP, "groups");
-                byNumber.add(execution.keep(key, "groups"));
+                memory.add(BYTES_OF_A_GROUP + Values.bytes(key), "groups");
+                byNumber.add(key);
                 return byNumber.size() - 1;
             });
         }

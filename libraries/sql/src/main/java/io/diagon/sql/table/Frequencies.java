@@ -19,13 +19,14 @@ abstract class Frequencies extends Totals {
     abstract void add(int group, long value, long frequency, MemoryAccount memory);
 
     @Override
-    public void merge(GroupPage page, int column, int[] groups, MemoryAccount memory) {
-        long[] values = new MergedColumn(page.tables, column, page.memory).values;
-        long[] frequencies = new MergedColumn(page.tables, column + 1, page.memory).values;
-        int[] owners = page.groupOfEachElement(column, groups);
-        for (int i = 0; i < owners.length; i++) {
-            if (owners[i] >= 0) {
-                add(owners[i], values[i], frequencies[i], memory);
+    public void merge(GroupBatch batch, int column, int[] groups, MemoryAccount memory) {
+        MergedColumn values = batch.page.column(column);
+        MergedColumn frequencies = batch.page.column(column + 1);
+        for (int row = 0; row < groups.length; row++) {
+            MergedColumn.Part own = values.of(batch.tables[row]);
+            int end = groups[row] < 0 ? 0 : own.start(batch.positions[row] + 1);
+            for (int i = own.start(batch.positions[row]); i < end; i++) {
+                add(groups[row], own.value(i), frequencies.of(batch.tables[row]).value(i), memory);
             }
         }
     }

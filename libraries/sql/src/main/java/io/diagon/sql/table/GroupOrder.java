@@ -2,6 +2,8 @@ package io.diagon.sql.table;
 
 import io.diagon.sql.run.Execution;
 import io.diagon.sql.run.Sort;
+import io.diagon.sql.value.Values;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -22,22 +24,40 @@ public final class GroupOrder {
         columns = order.stream().map(key -> all.get(key.getFieldIndex())).toArray(GroupColumn[]::new);
     }
 
-    /** Returns the first {@code limit} of the groups from 0 to before {@code count}, in their order. */
-    public int[] first(int limit, int count) {
-        if (limit >= count) {
-            return sorted(IntStream.range(0, count).boxed());
-        }
+    /** Returns the first {@code limit} of the groups, in their order. */
+    public int[] first(int limit, IntStream groups) {
+        List<Integer> few = new ArrayList<>();
         PriorityQueue<Integer> kept = new PriorityQueue<>(Collections.reverseOrder(this::compare));
-        for (int group = 0; group < count; group++) {
-            if (group < limit) {
-                kept.add(group);
-            } else if (compare(group, kept.element()) < 0) {
+        groups.forEach(group -> {
+            if (few.size() < limit) {
+                few.add(group);
+                return;
+            }
+            if (kept.isEmpty()) {
+                kept.addAll(few);
+            }
+            if (compare(group, kept.element()) < 0) {
                 execution.step();
                 kept.remove();
                 kept.add(group);
             }
+        });
+        return sorted(kept.isEmpty() ? few.stream() : kept.stream());
+    }
+
+    /** Whether the group comes before a row of {@link GroupColumn#row}. */
+    boolean isBefore(int group, Object[] row) {
+        for (int i = 0; i < keys.length; i++) {
+            Object one = columns[i].get(group);
+            Object other = row[keys[i].getFieldIndex()];
+            int sign = one == null || other == null
+                    ? Sort.compareNulls(keys[i], one == null, other == null)
+                    : keys[i].direction.isDescending() ? Values.compare(other, one) : Values.compare(one, other);
+            if (sign != 0) {
+                return sign < 0;
+            }
         }
-        return sorted(kept.stream());
+        return false;
     }
 
     private int[] sorted(Stream<Integer> groups) {
@@ -49,7 +69,7 @@ public final class GroupOrder {
                 .toArray();
     }
 
-    private int compare(int one, int other) {
+    int compare(int one, int other) {
         for (int i = 0; i < keys.length; i++) {
             boolean lacksOne = columns[i].isNull(one);
             boolean lacksOther = columns[i].isNull(other);

@@ -2,107 +2,116 @@ package io.diagon.sql.table;
 
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.aggregation.ShardTables;
-import io.diagon.protocol.aggregation.Table;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Objects;
-import java.util.function.IntToLongFunction;
+import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
-import org.jspecify.annotations.Nullable;
 
 /**
- * The groups in the responses of all shards to one search. Its rows are those of one table after the other, and rows
- * with equal keys are one group.
+ * The groups in the responses of all shards to one search. It merges sorted tables as a stream of batches that ascend
+ * by their keys. So the tables stay packed, and the arrays of a batch fit into the processor's cache. Not thread-safe.
  */
 public final class GroupPage {
-    final List<Table> tables;
-    final MemoryAccount memory;
-    private final List<ShardTables> shards;
-    private final MergedColumn[] keys;
-    private final RowNumbers groups;
+    private static final int ROWS_OF_A_BATCH = 16_384;
+
+    /** Each batch looks at all tables. */
+    private static final int MIN_ROWS_OF_A_TABLE = 256;
+
+    final List<ShardTables> shards;
+    final MergedColumn[] keys;
+    private final Map<Integer, MergedColumn> columns = new HashMap<>();
+    private final MemoryAccount memory;
+    private final int[] sizes;
+
+    /** A batch reuses the memory that earlier ones have paid for. */
+    private long paidBytes;
 
     /** @param shards each has one table, with the keys as its first columns */
     public GroupPage(List<ShardTables> shards, int keyCount, MemoryAccount memory) {
         this.shards = shards;
         this.memory = memory;
-        tables = shards.stream().map(shard -> shard.getTables(0)).toList();
-        keys = new MergedColumn[keyCount];
-        Arrays.setAll(keys, key -> new MergedColumn(tables, key, memory));
-        int rows = tables.stream().mapToInt(Table::getRows).sum();
-        groups = tables.size() == 1
-                ? RowNumbers.ofDistinct(rows, memory)
-                : RowNumbers.of(rows, keys, new int[0], memory);
+        sizes = shards.stream().mapToInt(shard -> shard.getTables(0).getRows()).toArray();
+        keys = IntStream.range(0, keyCount).mapToObj(this::column).toArray(MergedColumn[]::new);
     }
 
-    /** The number of groups, after the rows with equal keys are merged. */
-    public int size() {
-        return groups.count();
+    MergedColumn column(int position) {
+        return columns.computeIfAbsent(
+                position,
+                _ -> new MergedColumn(
+                        shards.stream()
+                                .map(shard -> shard.getTables(0).getColumns(position))
+                                .toList(),
+                        memory));
     }
 
-    /** The caller must not change the array. */
-    public int[] groupOfEachRow() {
-        return groups.ofRow();
+    /** Returns all groups as one batch. The tables may have any order. */
+    public GroupBatch whole() {
+        return batch(new int[sizes.length], sizes);
     }
 
-    /** A view of one key column, indexed by group. It decodes a value at each read. */
-    public GroupColumn key(int position, Encoding encoding) {
-        MergedColumn column = keys[position];
-        int[] rows = groups.firstRows();
-        return new GroupColumn() {
-            @Override
-            public @Nullable Object get(int group) {
-                return column.get(rows[group], encoding);
+    /** Passes at least one batch, and only one unless the tables are sorted. Returns false as soon as the sink does. */
+    public boolean forEachBatch(boolean isSorted, Predicate<GroupBatch> sink) {
+        int[] from = new int[sizes.length];
+        do {
+            int[] to = isSorted ? endsOfBatch(from) : sizes;
+            if (!sink.test(batch(from, to))) {
+                return false;
             }
-
-            @Override
-            public boolean isNull(int group) {
-                return column.nulls[rows[group]];
-            }
-
-            @Override
-            public int compare(int one, int other) {
-                return Long.compare(column.values[rows[one]], column.values[rows[other]]);
-            }
-        };
+            from = to;
+        } while (!Arrays.equals(from, sizes));
+        return true;
     }
 
-    /** For a column of lists: repeats the group of each row for each of its elements. */
-    int[] groupOfEachElement(int column, int[] groupOfRow) {
-        IntStream.Builder owners = IntStream.builder();
-        int row = 0;
-        for (Table table : tables) {
-            PackedLongs ends = new PackedLongs(table.getColumns(column).getEnds());
-            for (int i = 0; i < table.getRows(); i++, row++) {
-                for (int left = ends.start(i + 1) - ends.start(i); left > 0; left--) {
-                    owners.accept(groupOfRow[row]);
+    private GroupBatch batch(int[] from, int[] to) {
+        long[] used = {0};
+        return new GroupBatch(this, from, to, (bytes, label) -> {
+            used[0] += bytes;
+            memory.add(Math.max(0, used[0] - paidBytes), label);
+            paidBytes = Math.max(paidBytes, used[0]);
+        });
+    }
+
+    /** Each table offers the same number of rows. The batch ends before the least key that follows an offer. */
+    private int[] endsOfBatch(int[] from) {
+        int offer = Math.max(MIN_ROWS_OF_A_TABLE, ROWS_OF_A_BATCH / Math.max(1, sizes.length));
+        int least = -1;
+        for (int table = 0; table < sizes.length; table++) {
+            if (from[table] + offer < sizes[table]
+                    && (least < 0 || isBefore(table, from[table] + offer, least, from[least] + offer))) {
+                least = table;
+            }
+        }
+        if (least < 0) {
+            return sizes;
+        }
+        int[] to = from.clone();
+        for (int table = 0; table < sizes.length; table++) {
+            for (int high = Math.min(sizes[table], from[table] + offer); to[table] < high; ) {
+                int middle = (to[table] + high) >>> 1;
+                if (isBefore(table, middle, least, from[least] + offer)) {
+                    to[table] = middle + 1;
+                } else {
+                    high = middle;
                 }
             }
         }
-        return owners.build().toArray();
+        assert to[least] == from[least] + offer : "a table is not sorted";
+        return to;
     }
 
-    /**
-     * Whether the groups that shards have omitted can neither change nor join the groups that count at least as much as
-     * {@code last}.
-     */
-    public boolean isCompleteUpTo(int last, GroupColumn counts) {
-        long ofAllShards =
-                shards.stream().mapToLong(ShardTables::getMaxOmittedCount).sum();
-        if (ofAllShards == 0) {
-            return true;
-        }
-        long[] unknown = new long[size()];
-        Arrays.fill(unknown, ofAllShards);
-        int row = 0;
-        for (ShardTables shard : shards) {
-            for (int end = row + shard.getTables(0).getRows(); row < end; row++) {
-                unknown[groups.ofRow()[row]] -= shard.getMaxOmittedCount();
+    private boolean isBefore(int table, int row, int otherTable, int otherRow) {
+        for (MergedColumn key : keys) {
+            MergedColumn.Part one = key.of(table);
+            MergedColumn.Part other = key.of(otherTable);
+            int sign = one.isNull(row) || other.isNull(otherRow)
+                    ? Boolean.compare(other.isNull(otherRow), one.isNull(row))
+                    : Long.compare(one.value(row), other.value(otherRow));
+            if (sign != 0) {
+                return sign < 0;
             }
         }
-        IntToLongFunction count = group -> (Long) Objects.requireNonNull(counts.get(group));
-        long least = count.applyAsLong(last);
-        return ofAllShards < least
-                && IntStream.range(0, size())
-                        .allMatch(group -> unknown[group] == 0 || count.applyAsLong(group) + unknown[group] < least);
+        return false;
     }
 }

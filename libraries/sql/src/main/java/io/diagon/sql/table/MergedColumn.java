@@ -1,60 +1,85 @@
 package io.diagon.sql.table;
 
 import io.diagon.memory.MemoryAccount;
-import io.diagon.protocol.aggregation.Table;
 import io.diagon.protocol.aggregation.TableColumn;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One column of the tables of all shards, one table after the other. Its longs are equal and ordered like their values,
- * also for texts.
- */
+/** One column of the tables of all shards. Its longs are equal and ordered like their values, also for texts. */
 final class MergedColumn {
-    /** A null has 0. */
-    final long[] values;
-
-    final boolean[] nulls;
+    private final Part[] parts;
     private final @Nullable MergedTexts texts;
 
-    /** A column of lists has their elements. */
-    MergedColumn(List<Table> tables, int position, MemoryAccount memory) {
-        List<TableColumn> columns = new ArrayList<>();
-        int[] starts = new int[tables.size() + 1];
-        boolean hasTexts = false;
-        for (Table table : tables) {
-            TableColumn column = table.getColumns(position);
-            int size = column.hasEnds() ? new PackedLongs(column.getEnds()).start(table.getRows()) : table.getRows();
-            starts[columns.size() + 1] = Math.addExact(starts[columns.size()], size);
-            hasTexts |= column.getTextCount() > 0;
-            columns.add(column);
+    /** The column of one table, which it reads in place. A position is that of a row, or of an element of the lists. */
+    static final class Part {
+        private final PackedLongs values;
+        private final PackedLongs nulls;
+        private final PackedLongs ends;
+        private final int[] textNumbers;
+
+        private Part(TableColumn column, int[] textNumbers) {
+            values = new PackedLongs(column.getValues());
+            nulls = new PackedLongs(column.getNulls());
+            ends = new PackedLongs(column.getEnds());
+            this.textNumbers = textNumbers;
         }
-        memory.add((Long.BYTES + 1L) * starts[tables.size()], "groups");
-        values = new long[starts[tables.size()]];
-        nulls = new boolean[values.length];
-        texts = hasTexts ? new MergedTexts(columns, memory) : null;
-        for (int i = 0; i < columns.size(); i++) {
-            read(columns.get(i), texts == null ? new int[0] : texts.numbers(i), starts[i], starts[i + 1]);
+
+        boolean isNull(int position) {
+            return nulls.get(position) != 0;
+        }
+
+        /** That of a null is undefined. */
+        long value(int position) {
+            return textNumbers.length == 0 ? values.get(position) : textNumbers[(int) values.get(position)];
+        }
+
+        /** Where the list of a row begins, and that of the row before it ends. */
+        int start(int row) {
+            return ends.start(row);
         }
     }
 
-    private void read(TableColumn column, int[] textNumbers, int from, int to) {
-        PackedLongs own = new PackedLongs(column.getValues());
-        PackedLongs ownNulls = new PackedLongs(column.getNulls());
-        for (int i = from; i < to; i++) {
-            if (ownNulls.get(i - from) != 0) {
-                nulls[i] = true;
-            } else {
-                values[i] = textNumbers.length == 0 ? own.get(i - from) : textNumbers[(int) own.get(i - from)];
+    final boolean hasLists;
+
+    MergedColumn(List<TableColumn> columns, MemoryAccount memory) {
+        hasLists = columns.stream().anyMatch(TableColumn::hasEnds);
+        texts = columns.stream().anyMatch(column -> column.getTextCount() > 0)
+                ? new MergedTexts(columns, memory)
+                : null;
+        parts = new Part[columns.size()];
+        Arrays.setAll(parts, i -> new Part(columns.get(i), texts == null ? new int[0] : texts.numbers(i)));
+    }
+
+    Part of(int table) {
+        return parts[table];
+    }
+
+    Object decode(long value, Encoding encoding) {
+        return texts != null ? encoding.decode(texts.text((int) value)) : encoding.decode(value);
+    }
+
+    /** A view of some cells, each with its table and its position there. It decodes a value at each read. */
+    GroupColumn view(int[] tables, int[] positions, Encoding encoding) {
+        return new GroupColumn() {
+            @Override
+            public @Nullable Object get(int cell) {
+                return isNull(cell) ? null : decode(value(cell), encoding);
             }
-        }
-    }
 
-    @Nullable
-    Object get(int row, Encoding encoding) {
-        return nulls[row]
-                ? null
-                : texts != null ? encoding.decode(texts.text((int) values[row])) : encoding.decode(values[row]);
+            @Override
+            public boolean isNull(int cell) {
+                return parts[tables[cell]].isNull(positions[cell]);
+            }
+
+            @Override
+            public int compare(int one, int other) {
+                return Long.compare(value(one), value(other));
+            }
+
+            private long value(int cell) {
+                return parts[tables[cell]].value(positions[cell]);
+            }
+        };
     }
 }

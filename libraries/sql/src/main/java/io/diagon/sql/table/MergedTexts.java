@@ -3,6 +3,7 @@ package io.diagon.sql.table;
 import com.google.protobuf.ByteString;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.aggregation.TableColumn;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -19,6 +20,7 @@ final class MergedTexts {
     private static final class Input {
         final int id;
         final ByteString texts;
+        final ByteBuffer bytes;
         final PackedLongs ends;
         final int[] numbers;
 
@@ -31,6 +33,7 @@ final class MergedTexts {
         Input(int id, TableColumn column) {
             this.id = id;
             texts = column.getTexts();
+            bytes = texts.asReadOnlyByteBuffer().slice();
             ends = new PackedLongs(column.getTextEnds());
             numbers = new int[column.getTextCount()];
         }
@@ -43,10 +46,10 @@ final class MergedTexts {
             if (++position == numbers.length) {
                 return false;
             }
-            ByteString text = text(position);
-            length = text.size();
+            int start = ends.start(position);
+            length = ends.start(position + 1) - start;
             current = length > current.length ? new byte[2 * length] : current;
-            text.copyTo(current, 0);
+            bytes.get(start, current, 0, length);
             return true;
         }
 

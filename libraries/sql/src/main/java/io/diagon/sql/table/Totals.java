@@ -2,11 +2,11 @@ package io.diagon.sql.table;
 
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
-import io.diagon.protocol.aggregation.Table;
 import io.diagon.sql.function.Aggregate;
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
 import java.util.Arrays;
+import java.util.BitSet;
 import org.jspecify.annotations.Nullable;
 
 /** One aggregate of all groups. It merges the columns of a {@code TableAggregation.Measure}. Not thread-safe. */
@@ -47,68 +47,9 @@ public abstract class Totals implements GroupColumn {
 
     /**
      * @param column the position of its first column
-     * @param groups the group of each row of the page; -1: the row does not count
+     * @param groups the group of each row of the batch; -1: the row does not count
      */
-    public abstract void merge(GroupPage page, int column, int[] groups, MemoryAccount memory);
-
-    private interface Cell {
-        void accept(int group, long value);
-    }
-
-    private static void forEachCell(GroupPage page, int column, int[] groups, Cell cell) {
-        int first = 0;
-        for (Table table : page.tables) {
-            PackedLongs values = new PackedLongs(table.getColumns(column).getValues());
-            for (int row = 0; row < table.getRows(); row++) {
-                if (groups[first + row] >= 0) {
-                    cell.accept(groups[first + row], values.get(row));
-                }
-            }
-            first += table.getRows();
-        }
-    }
-
-    /** Of rows, or of distinct values. Two pages have no distinct value in common. */
-    private static final class Counts extends Totals {
-        private long[] counts = {};
-
-        @Override
-        void resize(int groups) {
-            counts = Arrays.copyOf(counts, groups);
-        }
-
-        @Override
-        public void merge(GroupPage page, int column, int[] groups, MemoryAccount memory) {
-            if (page.tables.stream().noneMatch(table -> table.getColumns(column).hasEnds())) {
-                forEachCell(page, column, groups, (group, count) -> counts[group] += count);
-                return;
-            }
-            MergedColumn values = new MergedColumn(page.tables, column, page.memory);
-            int[] owners = page.groupOfEachElement(column, groups);
-            RowNumbers pairs = RowNumbers.of(owners.length, new MergedColumn[] {values}, owners, page.memory);
-            for (int i = 0; i < pairs.count(); i++) {
-                int group = owners[pairs.firstRows()[i]];
-                if (group >= 0) {
-                    counts[group]++;
-                }
-            }
-        }
-
-        @Override
-        public Object get(int group) {
-            return counts[group];
-        }
-
-        @Override
-        public boolean isNull(int group) {
-            return false;
-        }
-
-        @Override
-        public int compare(int one, int other) {
-            return Long.compare(counts[one], counts[other]);
-        }
-    }
+    public abstract void merge(GroupBatch batch, int column, int[] groups, MemoryAccount memory);
 
     /** A sum is {@code low + carry * 2^64}. */
     private static final class LongSums extends Totals {
@@ -134,14 +75,14 @@ public abstract class Totals implements GroupColumn {
         }
 
         @Override
-        public void merge(GroupPage page, int column, int[] groups, MemoryAccount memory) {
-            forEachCell(page, column, groups, (group, count) -> counts[group] += count);
-            forEachCell(page, column + 1, groups, (group, low) -> {
+        public void merge(GroupBatch batch, int column, int[] groups, MemoryAccount memory) {
+            batch.forEachCell(column, groups, (group, count) -> counts[group] += count);
+            batch.forEachCell(column + 1, groups, (group, low) -> {
                 long sum = lows[group] + low;
                 carries[group] += ((lows[group] ^ sum) & (low ^ sum)) < 0 ? Long.signum(low) : 0;
                 lows[group] = sum;
             });
-            forEachCell(page, column + 2, groups, (group, carry) -> carries[group] += carry);
+            batch.forEachCell(column + 2, groups, (group, carry) -> carries[group] += carry);
         }
 
         @Override
@@ -177,9 +118,9 @@ public abstract class Totals implements GroupColumn {
         }
 
         @Override
-        public void merge(GroupPage page, int column, int[] groups, MemoryAccount memory) {
-            forEachCell(page, column, groups, (group, count) -> counts[group] += count);
-            forEachCell(page, column + 1, groups, (group, sum) -> sums[group] += Encoding.toDouble(sum));
+        public void merge(GroupBatch batch, int column, int[] groups, MemoryAccount memory) {
+            batch.forEachCell(column, groups, (group, count) -> counts[group] += count);
+            batch.forEachCell(column + 1, groups, (group, sum) -> sums[group] += Encoding.toDouble(sum));
         }
 
         @Override
@@ -209,21 +150,18 @@ public abstract class Totals implements GroupColumn {
         }
 
         @Override
-        public void merge(GroupPage page, int column, int[] groups, MemoryAccount memory) {
-            MergedColumn all = new MergedColumn(page.tables, column, page.memory);
-            int[] best = new int[chosen.length];
-            Arrays.fill(best, -1);
-            for (int row = 0; row < groups.length; row++) {
-                int group = groups[row];
-                if (group >= 0
-                        && !all.nulls[row]
-                        && (best[group] < 0
-                                || Integer.signum(Long.compare(all.values[row], all.values[best[group]])) == sign)) {
-                    best[group] = row;
+        public void merge(GroupBatch batch, int column, int[] groups, MemoryAccount memory) {
+            long[] best = new long[chosen.length];
+            BitSet found = new BitSet();
+            batch.forEachCell(column, groups, (group, value) -> {
+                if (!found.get(group) || Integer.signum(Long.compare(value, best[group])) == sign) {
+                    found.set(group);
+                    best[group] = value;
                 }
-            }
+            });
+            MergedColumn all = batch.page.column(column);
             for (int group = 0; group < best.length; group++) {
-                Object value = best[group] < 0 ? null : all.get(best[group], encoding);
+                Object value = found.get(group) ? all.decode(best[group], encoding) : null;
                 Object before = chosen[group];
                 if (value != null && (before == null || Values.compare(value, before) * sign > 0)) {
                     memory.add(Values.bytes(value), "groups");

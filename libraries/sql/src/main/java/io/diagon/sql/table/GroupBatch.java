@@ -1,0 +1,136 @@
+package io.diagon.sql.table;
+
+import io.diagon.memory.MemoryAccount;
+import io.diagon.protocol.aggregation.ShardTables;
+import java.util.Arrays;
+import java.util.BitSet;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+
+/** Some groups of a {@link GroupPage}. Its rows are a range of each table, and rows with equal keys are one group. */
+public final class GroupBatch {
+    final GroupPage page;
+
+    /** By row: its table, and its position there. */
+    final int[] tables;
+
+    final int[] positions;
+    private final int[] from;
+    private final int[] to;
+    private final MemoryAccount memory;
+    private final int[] groups;
+
+    /** By group: the same for one of its rows. */
+    private final int[] keyTables;
+
+    private final int[] keyPositions;
+
+    GroupBatch(GroupPage page, int[] from, int[] to, MemoryAccount memory) {
+        this.page = page;
+        this.from = from;
+        this.to = to;
+        this.memory = memory;
+        int rows = IntStream.of(to).sum() - IntStream.of(from).sum();
+        boolean areDistinct = from.length == 1 && from[0] == 0;
+        memory.add(rows * (areDistinct ? 2L * Integer.BYTES : 5L * Integer.BYTES + 3L * Long.BYTES), "groups");
+        tables = new int[rows];
+        positions = new int[rows];
+        for (int table = 0, row = 0; table < from.length; table++) {
+            for (int position = from[table]; position < to[table]; position++, row++) {
+                tables[row] = table;
+                positions[row] = position;
+            }
+        }
+        if (areDistinct) {
+            keyTables = tables;
+            groups = keyPositions = positions;
+            return;
+        }
+        RowRanks ranks = new RowRanks(rows);
+        long[] buffer = new long[rows];
+        for (MergedColumn key : page.keys) {
+            addKey(key, buffer, ranks);
+        }
+        keyTables = new int[ranks.rank()];
+        keyPositions = new int[keyTables.length];
+        groups = ranks.ofRow;
+        for (int row = 0; row < rows; row++) {
+            keyTables[groups[row]] = tables[row];
+            keyPositions[groups[row]] = positions[row];
+        }
+    }
+
+    private void addKey(MergedColumn key, long[] values, RowRanks ranks) {
+        BitSet nulls = new BitSet();
+        for (int table = 0, row = 0; table < from.length; table++) {
+            MergedColumn.Part part = key.of(table);
+            for (int position = from[table]; position < to[table]; position++, row++) {
+                values[row] = part.value(position);
+                if (part.isNull(position)) {
+                    nulls.set(row);
+                }
+            }
+        }
+        ranks.add(values, nulls);
+    }
+
+    /** The number of groups. */
+    public int size() {
+        return keyTables.length;
+    }
+
+    /** Pays for what lives as long as this batch. */
+    public MemoryAccount memory() {
+        return memory;
+    }
+
+    /** The caller must not change the array. */
+    public int[] groupOfEachRow() {
+        return groups;
+    }
+
+    /** A view of one key column, indexed by group. */
+    public GroupColumn key(int position, Encoding encoding) {
+        return page.keys[position].view(keyTables, keyPositions, encoding);
+    }
+
+    interface Cell {
+        void accept(int group, long value);
+    }
+
+    /**
+     * Passes each value of a column without lists, but no null.
+     *
+     * @param owners the group of each row; -1: the row is left out
+     */
+    void forEachCell(int column, int[] owners, Cell cell) {
+        for (int table = 0, row = 0; table < from.length; table++) {
+            MergedColumn.Part part = page.column(column).of(table);
+            for (int position = from[table]; position < to[table]; position++, row++) {
+                if (owners[row] >= 0 && !part.isNull(position)) {
+                    cell.accept(owners[row], part.value(position));
+                }
+            }
+        }
+    }
+
+    /** Returns the highest count that a group may have if a shard has omitted it; -1 if no shard omits groups. */
+    public long maxIncompleteCount(GroupColumn counts) {
+        long[] omitted =
+                page.shards.stream().mapToLong(ShardTables::getMaxOmittedCount).toArray();
+        long ofAllShards = LongStream.of(omitted).sum();
+        if (ofAllShards == 0) {
+            return -1;
+        }
+        long[] unknown = new long[size()];
+        Arrays.fill(unknown, ofAllShards);
+        for (int row = 0; row < groups.length; row++) {
+            unknown[groups[row]] -= omitted[tables[row]];
+        }
+        return IntStream.range(0, size())
+                .filter(group -> unknown[group] > 0)
+                .mapToLong(group -> unknown[group] + (Long) Objects.requireNonNull(counts.get(group)))
+                .reduce(ofAllShards, Math::max);
+    }
+}
