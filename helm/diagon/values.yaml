@@ -521,6 +521,9 @@ opensearchDashboards:
   # -- Settings of `opensearch_dashboards.yml`, by their dotted names. They override those of the chart
   config: {}
 
+# -- Logins for cross-cluster search, by name: `urls`, `tokenSecret` (key `token`), `caSecret` (key `ca.crt`), and the NetworkPolicy `peers` for egress
+remoteClusters: {}
+
 networkPolicy:
   # -- Create NetworkPolicies. They allow only traffic between the nodes, from clients to the coordinators, and from Prometheus to the metrics
   enabled: true

@@ -53,6 +53,19 @@ spec:
         - port: {{ . }}
           protocol: TCP
         {{- end }}
+    {{- if eq .component "coordinator" }}
+    {{- range $.Values.remoteClusters }}
+    - ports:
+        {{- range .urls }}
+        - port: {{ splitList ":" . | last }}
+          protocol: TCP
+        {{- end }}
+      {{- with .peers }}
+      to:
+        {{- toYaml . | nindent 8 }}
+      {{- end }}
+    {{- end }}
+    {{- end }}
     {{- with $policy.egress.extra }}
     {{- toYaml . | nindent 4 }}
     {{- end }}

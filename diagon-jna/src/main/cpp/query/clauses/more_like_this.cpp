@@ -228,7 +228,8 @@ WeightPtr compile_more_like_this(Compiler& compiler, const LikeQuery& query, flo
   TermSelector selector(compiler, query, boost);
   selector.exclude(first, terms_of(compiler, query, first, query.unlike_texts()));
   auto is_for_shard = [&](const LikeQuery::Document& document) {
-    return document.only_index().empty() || document.only_index() == compiler.snapshot().name().index;
+    const std::string& index = compiler.snapshot().name().index;  // may begin with a cluster and a colon
+    return document.only_index().empty() || document.only_index() == index.substr(index.find(':') + 1);
   };
   for (const auto& document : query.unlike_documents()) {
     if (!is_for_shard(document)) continue;

@@ -94,6 +94,39 @@ class RestrictedSnapshot final : public Snapshot {
   GlobalOrdinalsCache ordinals_;
 };
 
+// A shard under the name that another cluster has for its index. It hides nothing, so scores stay the same.
+class RenamedSnapshot final : public Snapshot {
+ public:
+  RenamedSnapshot(std::shared_ptr<const Snapshot> inner, ShardName name, const RenamedSnapshot* root = nullptr)
+      : inner_(std::move(inner)), name_(std::move(name)), root_(root == nullptr ? *this : *root) {
+    if (root != nullptr) return;
+    for (const auto& [path, definition] : schema().nested()) {
+      nested_[path] =
+          std::make_unique<RenamedSnapshot>(std::shared_ptr<const Snapshot>(inner_, inner_->nested(path)), name_, this);
+    }
+  }
+
+  uint64_t generation() const override { return inner_->generation(); }
+  size_t segment_count() const override { return inner_->segment_count(); }
+  const SegmentReader& segment(size_t i) const override { return inner_->segment(i); }
+  uint32_t base_of(size_t i) const override { return inner_->base_of(i); }
+  const Schema& schema() const override { return inner_->schema(); }
+  const ShardName& name() const override { return name_; }
+  const GlobalOrdinals& ordinals(std::string_view field) const override { return inner_->ordinals(field); }
+
+  const Snapshot* nested(std::string_view path) const override {
+    if (path.empty()) return &root_;
+    auto found = root_.nested_.find(path);
+    return found == root_.nested_.end() ? nullptr : found->second.get();
+  }
+
+ private:
+  const std::shared_ptr<const Snapshot> inner_;
+  const ShardName name_;
+  const RenamedSnapshot& root_;
+  std::map<std::string, std::unique_ptr<const RenamedSnapshot>, std::less<>> nested_;  // only of the root
+};
+
 std::optional<StoredDocument> find_document(const Snapshot& view, const v1::GetRequest::Document& wanted) {
   for (size_t i = 0; i < view.segment_count(); ++i) {
     const SegmentReader& segment = view.segment(i);
@@ -107,7 +140,12 @@ std::shared_ptr<const Snapshot> build_view(const Snapshot& shard, const std::str
                                            const Weight* filter) {
   v1::ReadRestriction parsed;
   if (!parsed.ParseFromString(restriction)) throw Error(ErrorCode::kIllegalArgument, "read restriction is malformed");
-  return std::make_shared<const RestrictedSnapshot>(shard, parsed, filter);
+  auto view = restrict_snapshot(shard, "");
+  if (parsed.has_documents() || parsed.has_fields() || filter != nullptr)
+    view = std::make_shared<const RestrictedSnapshot>(shard, parsed, filter);
+  if (parsed.cluster().empty()) return view;
+  return std::make_shared<const RenamedSnapshot>(
+      view, ShardName{parsed.cluster() + ':' + shard.name().index, shard.name().number});
 }
 
 template <typename Build>

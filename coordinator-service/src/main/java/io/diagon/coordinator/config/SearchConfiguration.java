@@ -3,6 +3,7 @@ package io.diagon.coordinator.config;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.api.insights.SlowSearches;
 import io.diagon.coordinator.api.insights.TopQueries;
+import io.diagon.coordinator.api.search.JsonSearch;
 import io.diagon.coordinator.core.access.resources.SecuritySource;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.CrashingRequests;
@@ -14,12 +15,17 @@ import io.diagon.coordinator.core.cluster.ReplicaSelector;
 import io.diagon.coordinator.core.cluster.ReplicaSelector.LocalHost;
 import io.diagon.coordinator.core.embedding.Embeddings;
 import io.diagon.coordinator.core.jobs.Jobs;
+import io.diagon.coordinator.core.remote.RemoteClusters;
+import io.diagon.coordinator.core.remote.RemoteLogin;
+import io.diagon.coordinator.core.search.ClusterParts;
+import io.diagon.coordinator.core.search.CrossClusterSearches;
 import io.diagon.coordinator.core.search.PointsInTime;
 import io.diagon.coordinator.core.search.SearchContexts;
 import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.search.fanout.DocumentReader;
 import io.diagon.coordinator.core.search.fanout.Hedging;
 import io.diagon.coordinator.core.search.fanout.SearchMetrics;
+import io.diagon.coordinator.core.search.model.ClientSearch;
 import io.diagon.coordinator.core.search.phase.SearchPhases;
 import io.diagon.coordinator.core.search.phase.SearchPlanner;
 import io.diagon.coordinator.core.search.pipeline.SearchPipelines;
@@ -36,13 +42,16 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.core.env.Environment;
 
 /** The components of searches and their dynamic settings. */
 @Configuration(proxyBeanMethods = false)
-@Import({SearchMetrics.class, SearchPipelines.class})
+@Import({SearchMetrics.class, SearchPipelines.class, ClusterParts.class, CrossClusterSearches.class})
 @EnableConfigurationProperties(SearchProperties.class)
 class SearchConfiguration {
 
@@ -173,6 +182,21 @@ class SearchConfiguration {
         };
         return new Searches(
                 watcher::current, reader, pipelines, embeddings, phases, pointsInTime, contexts, tasks, listener);
+    }
+
+    @Bean
+    RemoteClusters remoteClusters(ClusterStateWatcher watcher, Environment environment) {
+        Map<String, RemoteLogin> logins = Binder.get(environment)
+                .bind("diagon.remote-clusters", Bindable.mapOf(String.class, RemoteLogin.class))
+                .orElseGet(Map::of);
+        RemoteClusters remotes = new RemoteClusters(watcher::current, logins.values());
+        watcher.onChange(state -> remotes.retain(state.settings()));
+        return remotes;
+    }
+
+    @Bean
+    ClientSearch.Reader clientSearchReader() {
+        return JsonSearch::of;
     }
 
     @Bean

@@ -1,5 +1,7 @@
 package io.diagon.coordinator.http;
 
+import com.google.protobuf.ByteString;
+import io.diagon.protocol.remote.RemoteRequest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,6 +17,21 @@ public final class ParameterValues {
 
     ParameterValues(Map<String, String> texts) {
         this.texts = texts;
+    }
+
+    /** The values of a request that travels between clusters. Its indices are the variable {@code index}. */
+    public static ParameterValues of(RemoteRequest request) {
+        return new ParameterValues(request.getParametersMap()).with(Map.of("index", request.getIndices()));
+    }
+
+    /** The reverse of {@link #of}. */
+    public RemoteRequest toRemote(String indices, ByteString json) {
+        return RemoteRequest.newBuilder()
+                .putAllParameters(texts)
+                .removeParameters("index")
+                .setIndices(indices)
+                .setJson(json)
+                .build();
     }
 
     /** Returns {@code otherwise} only if the parameter is absent. A malformed value throws. */

@@ -57,6 +57,9 @@ public record RemoteCluster(
 
         default void onRetry(String reason) {}
 
+        /** Runs ten times a second on the calling thread, until the response is complete. */
+        default void onWait() {}
+
         default boolean isCancelled() {
             return false;
         }
@@ -193,6 +196,7 @@ public record RemoteCluster(
                     HttpResponse<byte[]> response = call.get(CANCELLATION_CHECK_MILLIS, TimeUnit.MILLISECONDS);
                     return new Response(origin, response.statusCode(), response.body());
                 } catch (TimeoutException pending) {
+                    listener.onWait();
                     if (System.nanoTime() - lastBytesNanos.get() > timeout.toNanos()) {
                         throw new IOException("timed out after [" + timeout.toMillis() + "ms]", pending);
                     }

@@ -60,6 +60,11 @@ public interface IndexedDocuments {
         return new Stored(Objects.requireNonNullElse(read(document), ByteString.EMPTY), ByteString.EMPTY);
     }
 
+    /** JSON with the fields that have {@code store}; empty if there is no such document. */
+    default ByteString readStoredFields(Reference document) {
+        return readStored(document).withStoredFields();
+    }
+
     /** Returns the {@code _source} of all documents that match. Fails if they are too many. Blocks. */
     default List<ByteString> search(String indices, Json query) {
         throw SearchException.invalid("the query can not search for documents here [" + indices + "]");

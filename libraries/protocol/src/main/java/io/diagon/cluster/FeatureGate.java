@@ -140,6 +140,8 @@ public record FeatureGate(Map<String, Integer> levels) {
             Map.entry("diagon.v1.PartialAggregation.parts", 2),
             Map.entry("diagon.v1.NodeQueryRequest.may_combine", 2),
             Map.entry("diagon.v1.NodeResponse.is_combined", 2),
+            Map.entry("diagon.v1.SearchContext.clusters", 2),
+            Map.entry("diagon.v1.ReadRestriction.cluster", 2),
             Map.entry("diagon.v1.Step.Op.FROM_FLOAT", 2),
             Map.entry("diagon.v1.ShardSearchRequest.rules", 2),
             Map.entry("diagon.v1.FetchSpec.rules", 2),

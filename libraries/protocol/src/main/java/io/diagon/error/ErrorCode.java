@@ -101,7 +101,10 @@ public enum ErrorCode {
     /** A {@code _cat} table would exceed its cluster setting. */
     RESPONSE_LIMIT(77, "response_limit_breached_exception", 429, false),
     /** A shard has timed out in a search that allows no partial results. Only coordinators use it. */
-    QUERY_PHASE_EXECUTION(78, "query_phase_execution_exception", 500, false);
+    QUERY_PHASE_EXECUTION(78, "query_phase_execution_exception", 500, false),
+    /** No address of a remote cluster answers. */
+    CONNECT_TRANSPORT(79, "connect_transport_exception", 500, true),
+    NO_SUCH_REMOTE_CLUSTER(80, "no_such_remote_cluster_exception", 404, false);
 
     private static final ErrorCode[] BY_NUMBER = new ErrorCode[128];
 

@@ -245,6 +245,7 @@ public final class ClusterSettings {
         groups.put(
                 Pattern.compile(Pattern.quote(FORCED_AWARENESS) + ".+\\.values"),
                 name -> Setting.dynamic(name, "", ValueType.list()));
+        groups.put(RemoteClusterSettings.NAMES, RemoteClusterSettings::setting);
         // Without effect: notes of the operator, and loggers, thread pools and caches of OpenSearch.
         groups.put(
                 Pattern.compile("(cluster\\.(metadata|thread_pool)|logger|script\\.context|"
@@ -309,6 +310,7 @@ public final class ClusterSettings {
         if (Stream.of(DISK_LOW, DISK_HIGH, DISK_FLOOD).anyMatch(setting -> changed.contains(setting.name()))) {
             DiskWatermark.requireAscending(DISK_LOW.in(all), DISK_HIGH.in(all), DISK_FLOOD.in(all));
         }
+        RemoteClusterSettings.checkTogether(changed, all);
         ShardRuleSettings.checkTogether(changed, all);
         Duration defaultKeepAlive = DEFAULT_KEEP_ALIVE.in(all);
         Duration maxKeepAlive = MAX_KEEP_ALIVE.in(all);

@@ -2,6 +2,7 @@ package io.diagon.settings;
 
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.stream.Stream;
 
 /** Knows the settings that nodes of version 1.0 would ignore, so that they take only their default there. */
@@ -23,9 +24,10 @@ public final class SettingLevels {
 
     /** The names of those that have another value in these cluster or index settings. */
     public static List<String> needingVersion11(Map<String, String> settings) {
-        return OF_VERSION_1_1.stream()
+        Stream<String> changed = OF_VERSION_1_1.stream()
                 .filter(setting -> !setting.in(settings).equals(setting.defaultValue()))
-                .map(Setting::name)
+                .map(Setting::name);
+        return Stream.concat(changed, RemoteClusterSettings.names(settings).map(Matcher::group))
                 .toList();
     }
 }

@@ -61,6 +61,10 @@ abstract class SecureClusterTest {
                     "--diagon.security.audit.file=" + directory.resolve("audit.json"),
                     "--diagon.security.http.client-authorities=" + directory.resolve("clients/ca/ca.crt"),
                     "--reindex.remote.whitelist=127.0.0.1:*",
+                    "--diagon.remote-clusters.self.urls=https://127.0.0.1:"
+                            + addresses.ports().getFirst(),
+                    "--diagon.remote-clusters.self.token-file=" + directory.resolve("token"),
+                    "--diagon.remote-clusters.self.certificate-authorities=" + directory.resolve("ca/ca.crt"),
                     "--reindex.ssl.certificate_authorities=" + directory.resolve("ca/ca.crt"),
                     "--diagon.security.trusted-proxies=127.0.0.1/32",
                     "--coordinator.diagon.security.metrics-port="

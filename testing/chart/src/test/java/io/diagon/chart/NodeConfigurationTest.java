@@ -39,6 +39,27 @@ class NodeConfigurationTest {
     }
 
     @Test
+    void onlyCoordinatorsReachARemoteClusterAndHaveItsToken() {
+        Render render = Render.with(
+                NEWEST,
+                "networkPolicy: {egress: {enabled: true}}",
+                "remoteClusters: {west: {urls: ['https://west:9243'], tokenSecret: west-token, caSecret: west-ca}}");
+        String coordinator = "search-diagon-coordinator";
+        assertThat(configuration(render, coordinator, "diagon.remote-clusters.west.token-file"))
+                .isEqualTo("/etc/diagon-remote-clusters/west/token");
+        assertThat(render.one("Deployment", coordinator).pod().toString())
+                .contains("/etc/diagon-remote-clusters", "west-token", "west/token", "west/ca.crt");
+        assertThat(render.one("NetworkPolicy", coordinator).at("spec.egress"))
+                .asString()
+                .contains("9243");
+        assertThat(render.one("NetworkPolicy", "search-diagon-data").at("spec.egress"))
+                .asString()
+                .doesNotContain("9243");
+        assertThat(render.one("StatefulSet", "search-diagon-data-default").pod().toString())
+                .doesNotContain("west");
+    }
+
+    @Test
     void userConfigurationOverridesTheDefaults() {
         Render render = Render.with(
                 NEWEST,

@@ -269,7 +269,7 @@ class RandomRolesTest {
     }
 
     /** Returns the path of the first difference, or null. Sums may differ in their last digits. */
-    private static @Nullable String difference(String path, JsonNode expected, JsonNode actual) {
+    static @Nullable String difference(String path, JsonNode expected, JsonNode actual) {
         if (expected.isFloatingPointNumber() && actual.isFloatingPointNumber()) {
             return Math.abs(expected.asDouble() - actual.asDouble())
                             <= 1e-6 * Math.max(1e-3, Math.abs(expected.asDouble()))

@@ -20,6 +20,7 @@ import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.UpdateClusterSettingsCommand;
 import io.diagon.settings.ClusterSettings;
 import io.diagon.settings.QuerySettings;
+import io.diagon.settings.ValueType;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -145,7 +146,11 @@ final class ClusterSettingsEndpoint implements RestEndpoint {
 
     private static void write(String scope, SortedMap<String, String> settings, boolean flat, JsonGenerator json) {
         SortedMap<String, List<String>> lists = new TreeMap<>();
-        settings.forEach((name, value) -> lists.put(name, List.of(value)));
+        settings.forEach((name, value) -> lists.put(
+                name,
+                name.matches("cluster\\.remote\\..*\\.seeds")
+                        ? new SettingsWriter.ArrayValue(ValueType.list().parse(value, name))
+                        : List.of(value)));
         json.writeName(scope);
         SettingsWriter.write(lists, flat, json);
     }

@@ -38,7 +38,7 @@ import tools.jackson.core.JsonGenerator;
 
 /**
  * {@code _cluster/health}, which can wait until the cluster fulfils the {@code wait_for} parameters. Also the pending
- * tasks of the master, and the list of remote clusters, which is always empty.
+ * tasks of the master.
  */
 @Component
 final class HealthEndpoint implements RestEndpoint {
@@ -94,7 +94,6 @@ final class HealthEndpoint implements RestEndpoint {
                 this::pendingTasks,
                 TimeoutParameters.LOCAL,
                 TimeoutParameters.MASTER);
-        routes.get("/_remote/info", Action.REMOTE_INFO, request -> RestResponse.object(json -> {}));
     }
 
     /** The master executes its commands in order, so all have the same priority. */

@@ -2,17 +2,14 @@ package io.diagon.coordinator.api.index;
 
 import static io.diagon.error.SearchException.invalid;
 
-import com.google.common.collect.Lists;
 import io.diagon.cluster.CanonicalFields;
 import io.diagon.cluster.ClusterState;
-import io.diagon.cluster.DataStreams;
 import io.diagon.coordinator.api.tasks.TaskRunner;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.ShardBroadcast;
 import io.diagon.coordinator.core.index.AliasJson;
 import io.diagon.coordinator.core.index.CreateIndexParser;
 import io.diagon.coordinator.core.index.IndexCommands;
-import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.coordinator.core.index.IndexResolver;
 import io.diagon.coordinator.core.index.IndexResolver.Names;
 import io.diagon.coordinator.core.index.ResolvedIndex;
@@ -37,12 +34,9 @@ import io.diagon.settings.IndexSettings;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.SortedMap;
-import java.util.TreeMap;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
@@ -72,7 +66,6 @@ final class IndexEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         routes.put("/{index}", Action.CREATE_INDEX, this::create, TimeoutParameters.CHANGE_OF_SHARDS);
-        routes.get("/_resolve/index/{index}", Action.RESOLVE_INDEX, this::resolveNames, IndexParameters.OPTIONS);
         routes.get("/{index}", Action.GET_INDEX, this::get, FIND, SETTINGS);
         routes.on(
                 RestMethod.HEAD,
@@ -168,50 +161,6 @@ final class IndexEndpoint implements RestEndpoint {
                 request.view(commands.state()),
                 request.variable("index"),
                 IndexParameters.read(request, IndexParameters.OPEN_OR_NAMED));
-    }
-
-    /** {@code _resolve/index}: the indices and aliases with these names. */
-    private RestResponse resolveNames(RestRequest request) {
-        IndexOptions options = IndexParameters.read(request, IndexParameters.OPEN);
-        ClusterState state = request.view(commands.state());
-        Set<String> selected = IndexResolver.resolveNames(state, request.variableList("index"), options);
-        List<IndexMetadata> indices = state.indices().values().stream()
-                .filter(index -> selected.contains(index.getName()))
-                .toList();
-        SortedMap<String, List<String>> aliases = new TreeMap<>();
-        state.indices()
-                .values()
-                .forEach(index -> index.getAliasesMap().keySet().stream()
-                        .filter(selected::contains)
-                        .forEach(alias -> aliases.computeIfAbsent(alias, key -> new ArrayList<>())
-                                .add(index.getName())));
-        return RestResponse.object(json -> {
-            JsonMembers.writeObjects(json, "indices", indices, index -> {
-                json.writeStringProperty("name", index.getName());
-                if (index.getAliasesCount() > 0) {
-                    JsonMembers.writeTexts(
-                            json,
-                            "aliases",
-                            index.getAliasesMap().keySet().stream().sorted().toList());
-                }
-                JsonMembers.writeTexts(
-                        json, "attributes", List.of(index.getState() == IndexMetadata.State.OPEN ? "open" : "closed"));
-            });
-            JsonMembers.writeObjects(json, "aliases", aliases, (alias, names) -> {
-                json.writeStringProperty("name", alias);
-                JsonMembers.writeTexts(json, "indices", names);
-            });
-            List<String> streams = DataStreams.matching(state, List.of("*")).stream()
-                    .filter(selected::contains)
-                    .toList();
-            JsonMembers.writeObjects(json, "data_streams", streams, name -> {
-                List<IndexMetadata> backing = DataStreams.backingIndices(state, name);
-                json.writeStringProperty("name", name);
-                JsonMembers.writeTexts(json, "backing_indices", Lists.transform(backing, IndexMetadata::getName));
-                json.writeStringProperty(
-                        "timestamp_field", backing.getLast().getBacking().getTimestampField());
-            });
-        });
     }
 
     private RestResponse get(RestRequest request) {

@@ -1,7 +1,9 @@
 package io.diagon.coordinator.api.search;
 
+import com.google.common.collect.Lists;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.remote.RemoteClusters;
 import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
 import io.diagon.coordinator.core.search.model.Caller;
@@ -11,6 +13,7 @@ import io.diagon.coordinator.core.search.model.SearchResponse;
 import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
+import io.diagon.coordinator.http.RemoteRoute;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
@@ -28,7 +31,10 @@ import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
+import io.diagon.protocol.remote.RemoteRequest;
+import io.diagon.protocol.remote.RemoteResponse;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -58,8 +64,10 @@ final class FieldCapsEndpoint implements RestEndpoint {
 
     private final ClusterStateWatcher watcher;
     private final Searches searches;
+    private final RemoteRoute remote;
 
-    FieldCapsEndpoint(ClusterStateWatcher watcher, Searches searches) {
+    FieldCapsEndpoint(ClusterStateWatcher watcher, Searches searches, RemoteClusters remotes) {
+        this.remote = new RemoteRoute(remotes, RemoteClusters.PATH + "field_caps", Action.FIELD_CAPS, this::answer);
         this.watcher = watcher;
         this.searches = searches;
     }
@@ -94,25 +102,40 @@ final class FieldCapsEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
+        remote.register(routes);
         routes.getOrPost("/_field_caps", Action.FIELD_CAPS, this::get, PARAMETERS);
         routes.getOrPost("/{index}/_field_caps", Action.FIELD_CAPS, this::get, PARAMETERS);
     }
 
+    private RemoteResponse answer(RestRequest request, RemoteRequest part) {
+        request.access().checkExpression(watcher.current(), part.getIndices());
+        return RemoteResponse.newBuilder()
+                .addAllIndices(Lists.transform(
+                        localIndices(request), index -> RemoteClusters.describe(part.getCluster(), index)))
+                .build();
+    }
+
+    private List<IndexMetadata> localIndices(RestRequest request) {
+        Json filter = request.optionalJson().members().get("index_filter");
+        return IndexParameters.resolve(request.view(watcher.current()), request, IndexParameters.OPEN_OR_NAMED).stream()
+                .filter(index -> index.getState() == IndexMetadata.State.OPEN)
+                .filter(index -> filter == null || hasMatch(index, filter, request))
+                .toList();
+    }
+
     private RestResponse get(RestRequest request) {
         List<String> patterns = new ArrayList<>(request.list(FIELDS));
-        List<IndexMetadata> indices =
-                IndexParameters.resolve(request.view(watcher.current()), request, IndexParameters.OPEN_OR_NAMED)
-                        .stream()
-                        .filter(index -> index.getState() == IndexMetadata.State.OPEN)
-                        .toList();
+        List<IndexMetadata> indices = remote.clusters().isRemote(request.variable("index", ""))
+                ? remote.askAll(request).stream()
+                        .flatMap(cluster -> cluster.getIndicesList().stream())
+                        .sorted(Comparator.comparing(IndexMetadata::getName))
+                        .toList()
+                : localIndices(request);
         for (Map.Entry<String, Json> member : request.optionalJson().members().entrySet()) {
             Json value = member.getValue();
             switch (member.getKey()) {
                 case "fields" -> patterns.addAll(value.asTexts());
-                case "index_filter" ->
-                    indices = indices.stream()
-                            .filter(index -> hasMatch(index, value, request))
-                            .toList();
+                case "index_filter" -> {} // each cluster reads it
                 default -> throw value.malformed("[field_caps_request] unknown field [" + member.getKey() + "]");
             }
         }

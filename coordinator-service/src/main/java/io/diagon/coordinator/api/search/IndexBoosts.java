@@ -5,7 +5,10 @@ import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.coordinator.core.index.IndexResolver;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.SearchException;
+import io.diagon.index.Wildcards;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 
 /** Parses {@code indices_boost}: an object, or an array of objects with one member each. */
@@ -32,5 +35,24 @@ final class IndexBoosts {
             });
         }
         return factors;
+    }
+
+    /** Keeps the names without a cluster, and removes this cluster from the names that have it. */
+    static Json ofCluster(Json boosts, String cluster) {
+        if (boosts.isScalar()
+                || (boosts.isArray()
+                        && boosts.elements().stream()
+                                .anyMatch(each -> each.members().size() != 1))) {
+            return boosts; // the parser rejects it
+        }
+        List<Json> own = new ArrayList<>();
+        boosts.asList()
+                .forEach(element -> element.members().forEach((name, factor) -> {
+                    int colon = name.indexOf(':');
+                    if (colon < 0 || (!cluster.isEmpty() && Wildcards.matches(name.substring(0, colon), cluster))) {
+                        own.add(factor.under(name.substring(colon + 1)));
+                    }
+                }));
+        return Json.array(own);
     }
 }

@@ -4,6 +4,7 @@ import static io.diagon.error.SearchException.invalid;
 
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.search.CrossClusterSearches;
 import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
 import io.diagon.coordinator.core.search.model.Caller;
@@ -43,12 +44,15 @@ class MultiSearchEndpoint implements RestEndpoint {
     private static final int MAX_SEARCHES = 10_000;
     private static final long CONCURRENT_SEARCHES = 8;
 
+    private final CrossClusterSearches clusters;
     private final Searches searches;
     private final TaskRegistry tasks;
     private final SearchTemplates templates;
     private final ExecutorService executor = CurrentUser.virtualThreads();
 
-    MultiSearchEndpoint(Searches searches, TaskRegistry tasks, SearchTemplates templates) {
+    MultiSearchEndpoint(
+            Searches searches, TaskRegistry tasks, SearchTemplates templates, CrossClusterSearches clusters) {
+        this.clusters = clusters;
         this.templates = templates;
         this.tasks = tasks;
         this.searches = searches;
@@ -136,8 +140,17 @@ class MultiSearchEndpoint implements RestEndpoint {
 
     private JsonResponse search(MultiSearchParser.Search line, Access access, Task task, RequestMemory memory) {
         SearchRequest search;
-        try {
-            search = build(line, access, task, memory);
+        Caller caller = Caller.of(access, memory, line.body()).withParent(task);
+        // The memory of the parsed body is released as soon as the request is built.
+        try (RequestMemory tree = memory.part()) {
+            Json body = Json.parse(line.body(), tree);
+            JsonSearch source =
+                    new JsonSearch(line.isTemplate() ? templates.render(body, tree) : body, line.parameters());
+            if (source.isRemote(clusters)) {
+                return SearchResponseWriter.render(
+                        () -> clusters.search(caller, source.toRemote()), line.parameters(), true);
+            }
+            search = searches.prepare(caller, line.parameters().indices(), source, source.options());
         } catch (SearchException failure) {
             return ShardFailureWriter.ofAllShards(failure)
                     .map(ShardFailureWriter::response)
@@ -151,20 +164,6 @@ class MultiSearchEndpoint implements RestEndpoint {
             return ShardFailureWriter.response(failure);
         } catch (SearchException failure) {
             return RestResponse.error(failure);
-        }
-    }
-
-    /** Releases the memory of the parsed body as soon as the request is built. */
-    private SearchRequest build(MultiSearchParser.Search line, Access access, Task task, RequestMemory memory) {
-        try (RequestMemory tree = memory.part()) {
-            Json body = Json.parse(line.body(), tree);
-            Json rendered = line.isTemplate() ? templates.render(body, tree) : body;
-            SearchParameters parameters = line.parameters();
-            return searches.prepare(
-                    Caller.of(access, memory, line.body()).withParent(task),
-                    parameters.indices(),
-                    new JsonSearch(rendered, parameters),
-                    parameters.options(rendered));
         }
     }
 }

@@ -1,6 +1,8 @@
 package io.diagon.coordinator.api.search;
 
+import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.search.CrossClusterSearches;
 import io.diagon.coordinator.core.search.PointsInTime;
 import io.diagon.coordinator.core.search.SearchContexts;
 import io.diagon.coordinator.core.search.SearchContexts.Kind;
@@ -25,11 +27,14 @@ class PointInTimeEndpoint implements RestEndpoint {
     private static final Parameter<String> KEEP_ALIVE = Parameter.text("keep_alive");
     private static final Parameter<Boolean> ALLOW_PARTIAL_PIT_CREATION = Parameter.flag("allow_partial_pit_creation");
 
+    private final CrossClusterSearches clusters;
     private final Searches searches;
     private final PointsInTime pointsInTime;
     private final SearchContexts contexts;
 
-    PointInTimeEndpoint(PointsInTime pointsInTime, SearchContexts contexts, Searches searches) {
+    PointInTimeEndpoint(
+            PointsInTime pointsInTime, SearchContexts contexts, Searches searches, CrossClusterSearches clusters) {
+        this.clusters = clusters;
         this.contexts = contexts;
         this.searches = searches;
         this.pointsInTime = pointsInTime;
@@ -55,11 +60,21 @@ class PointInTimeEndpoint implements RestEndpoint {
             throw SearchException.validation("keep alive not specified");
         }
         SearchParameters parameters = SearchParameters.of(request);
-        PointsInTime.Opened opened = searches.openPointInTime(
-                request.newCaller(),
-                parameters.indices(),
-                parameters.options(null).withPartialResults(request.get(ALLOW_PARTIAL_PIT_CREATION, true)),
-                TimeValues.millis(keepAlive, "keep_alive"));
+        boolean allowsPartial = request.get(ALLOW_PARTIAL_PIT_CREATION, true);
+        long millis = TimeValues.millis(keepAlive, "keep_alive");
+        PointsInTime.Opened opened = clusters.isRemote(parameters.indices())
+                ? clusters.openPointInTime(
+                        request.newCaller(),
+                        parameters
+                                .toRemote(ByteString.EMPTY)
+                                .putParameters(SearchParameters.PARTIAL_RESULTS.name(), Boolean.toString(allowsPartial))
+                                .setKeepAliveMillis(millis)
+                                .build())
+                : searches.openPointInTime(
+                        request.newCaller(),
+                        parameters.indices(),
+                        parameters.options(null).withPartialResults(allowsPartial),
+                        millis);
         return RestResponse.object(json -> {
             json.writeStringProperty("pit_id", searches.idOf(opened));
             SearchResponseWriter.writeShards(
@@ -73,12 +88,13 @@ class PointInTimeEndpoint implements RestEndpoint {
     }
 
     private RestResponse close(RestRequest request) {
-        return close(contexts.pointsInTime(request.json(), request.access()));
+        return close(request, contexts.pointsInTime(request.json(), request.access()));
     }
 
-    private RestResponse close(Map<String, SearchContext> ids) {
+    private RestResponse close(RestRequest request, Map<String, SearchContext> ids) {
         Map<String, Boolean> closed = new LinkedHashMap<>();
-        ids.forEach((id, context) -> closed.put(id, pointsInTime.close(List.of(context)) > 0));
+        ids.forEach((id, context) -> closed.put(
+                id, pointsInTime.close(List.of(context)) + clusters.close(request.newCaller(), context) > 0));
         return RestResponse.object(closed.isEmpty() || closed.containsValue(true) ? 200 : 404, json -> {
             JsonMembers.writeObjects(json, "pits", closed.entrySet(), pit -> {
                 json.writeBooleanProperty("successful", pit.getValue());
@@ -92,7 +108,7 @@ class PointInTimeEndpoint implements RestEndpoint {
         for (PointsInTime.Listed each : manageable(request)) {
             all.put(contexts.encode(each.context(), Kind.POINT_IN_TIME), each.context());
         }
-        return close(all);
+        return close(request, all);
     }
 
     private RestResponse list(RestRequest request) {

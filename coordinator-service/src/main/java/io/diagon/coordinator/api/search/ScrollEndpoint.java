@@ -1,6 +1,7 @@
 package io.diagon.coordinator.api.search;
 
 import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.search.CrossClusterSearches;
 import io.diagon.coordinator.core.search.PointsInTime;
 import io.diagon.coordinator.core.search.SearchContexts;
 import io.diagon.coordinator.core.search.SearchContexts.Kind;
@@ -15,6 +16,7 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.json.Json;
+import io.diagon.error.Attempt;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.search.SearchContext;
 import io.diagon.settings.TimeValues;
@@ -28,11 +30,14 @@ import org.springframework.stereotype.Component;
 class ScrollEndpoint implements RestEndpoint {
     private static final Parameter<List<String>> SCROLL_IDS = Parameter.list("scroll_id");
 
+    private final CrossClusterSearches clusters;
     private final Searches searches;
     private final PointsInTime pointsInTime;
     private final SearchContexts contexts;
 
-    ScrollEndpoint(Searches searches, PointsInTime pointsInTime, SearchContexts contexts) {
+    ScrollEndpoint(
+            Searches searches, PointsInTime pointsInTime, SearchContexts contexts, CrossClusterSearches clusters) {
+        this.clusters = clusters;
         this.contexts = contexts;
         this.searches = searches;
         this.pointsInTime = pointsInTime;
@@ -68,6 +73,11 @@ class ScrollEndpoint implements RestEndpoint {
         boolean totalAsInteger = request.get(SearchParameters.TOTAL_AS_INTEGER, false);
         boolean typedKeys = request.get(SearchParameters.TYPED_KEYS, false);
         SearchResponseWriter.Style style = new SearchResponseWriter.Style(totalAsInteger, typedKeys, id);
+        if (clusters.isRemote(id, Kind.SCROLL)) {
+            Attempt.requireVirtualThread();
+            return SearchResponseWriter.render(
+                    clusters.nextPage(caller, id, millis, SearchOptions.DEFAULT), style, false);
+        }
         return new RestResponse.PendingResponse(searches.nextPage(caller, id, millis, SearchOptions.DEFAULT)
                 .then(page -> SearchResponseWriter.render(page, style, false)));
     }
@@ -99,7 +109,12 @@ class ScrollEndpoint implements RestEndpoint {
         if (closesAll || !named.stream().allMatch(request.access()::mayManage)) {
             request.access().require(Action.MANAGE_SEARCH_CONTEXTS);
         }
-        int freed = closesAll ? pointsInTime.closeScrolls() : pointsInTime.close(named);
+        int freed = closesAll
+                ? pointsInTime.closeScrolls()
+                : pointsInTime.close(named)
+                        + named.stream()
+                                .mapToInt(scroll -> clusters.close(request.newCaller(), scroll))
+                                .sum();
         return RestResponse.object(freed == 0 && !closesAll ? 404 : 200, json -> {
             json.writeBooleanProperty("succeeded", true);
             json.writeNumberProperty("num_freed", freed);

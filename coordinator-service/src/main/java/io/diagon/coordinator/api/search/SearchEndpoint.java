@@ -2,10 +2,12 @@ package io.diagon.coordinator.api.search;
 
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.cluster.PendingResult;
+import io.diagon.coordinator.core.search.CrossClusterSearches;
 import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.search.model.Caller;
 import io.diagon.coordinator.core.search.model.PipelineChoice;
 import io.diagon.coordinator.core.search.model.SearchRequest;
+import io.diagon.coordinator.core.search.model.SearchResponse;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.QueryStringParameters;
@@ -16,11 +18,13 @@ import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.ShardFailureWriter;
 import io.diagon.dsl.json.Json;
+import io.diagon.error.Attempt;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.settings.TimeValues;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
+import tools.jackson.core.JsonGenerator;
 
 /** {@code _search}, {@code _search/template} and {@code _count}. */
 @Component
@@ -29,10 +33,12 @@ class SearchEndpoint implements RestEndpoint {
     private static final ParameterSet COUNT_PARAMETERS =
             ParameterSet.of(QueryStringParameters.ALL, SearchParameters.SHARDS, SearchUrl.TERMINATE_AFTER, MIN_SCORE);
 
+    private final CrossClusterSearches clusters;
     private final Searches searches;
     private final SearchTemplates templates;
 
-    SearchEndpoint(Searches searches, SearchTemplates templates) {
+    SearchEndpoint(Searches searches, SearchTemplates templates, CrossClusterSearches clusters) {
+        this.clusters = clusters;
         this.searches = searches;
         this.templates = templates;
     }
@@ -61,22 +67,26 @@ class SearchEndpoint implements RestEndpoint {
     private RestResponse search(RestRequest request, @Nullable Json body, boolean isTemplate) {
         Caller caller = request.newCaller();
         SearchParameters parameters = SearchParameters.of(request);
+        JsonSearch source = new JsonSearch(body, parameters);
+        if (source.isRemote(clusters)) {
+            Attempt.requireVirtualThread();
+            return SearchResponseWriter.render(
+                    () -> clusters.search(caller, source.toRemote()), parameters, isTemplate);
+        }
         SearchRequest search;
         try {
-            search = searches.prepare(
-                    caller, parameters.indices(), new JsonSearch(body, parameters), parameters.options(body));
+            search = searches.prepare(caller, parameters.indices(), source, source.options());
         } catch (SearchException failure) {
             return ShardFailureWriter.response(
                     ShardFailureWriter.ofAllShards(failure).orElseThrow(() -> failure));
         }
-        parameters.requireExactTotal(search.body());
+        source.check(search);
         String scroll = parameters.scroll();
         if (scroll == null) {
             return new RestResponse.PendingResponse(searches.start(search)
                     .then(response -> SearchResponseWriter.render(response, parameters.style(""), isTemplate)));
         }
         long keepAlive = TimeValues.millis(scroll, "scroll");
-        ScrollRules.check(search);
         return new RestResponse.PendingResponse(PendingResult.blocking(() -> searches.scroll(search, keepAlive))
                 .then(page ->
                         SearchResponseWriter.render(page.response(), parameters.style(page.scrollId()), isTemplate)));
@@ -85,17 +95,43 @@ class SearchEndpoint implements RestEndpoint {
     private RestResponse count(RestRequest request) {
         Caller caller = request.newCaller();
         SearchParameters parameters = SearchParameters.of(request);
+        JsonSearch query = JsonSearch.ofQuery(request, parameters);
+        if (query.isRemote(clusters)) {
+            return countInClusters(request, parameters);
+        }
         SearchRequest search = searches.prepare(
                 caller,
                 parameters.indices(),
-                JsonSearch.ofQuery(request, parameters),
+                query,
                 parameters.options(null).withPipeline(PipelineChoice.DEFAULT.forRequest()));
         return new RestResponse.PendingResponse(searches.start(countOnly(search, request))
-                .then(response -> RestResponse.object(json -> {
-                    SearchResponseWriter.writeTerminatedEarly(response, json);
-                    json.writeNumberProperty("count", response.hits().total());
-                    SearchResponseWriter.writeShards(response, json);
-                })));
+                .then(response -> RestResponse.object(json -> writeCount(response, json))));
+    }
+
+    private RestResponse countInClusters(RestRequest request, SearchParameters parameters) {
+        Attempt.requireVirtualThread();
+        Json body = request.optionalJson()
+                .with("size", Json.of(0))
+                .with("track_total_hits", Json.of(true))
+                .with(
+                        "min_score",
+                        request.find(MIN_SCORE)
+                                .map(score -> Json.of(score.toString()))
+                                .orElse(null));
+        CrossClusterSearches.Result result =
+                clusters.search(request.newCaller(), new JsonSearch(body, parameters).toRemote());
+        return RestResponse.object(json -> {
+            writeCount(result.response(), json);
+            if (result.successful() < result.clusters()) { // OpenSearch does not tell that its count is short
+                SearchResponseWriter.writeClusters(result, json);
+            }
+        });
+    }
+
+    private static void writeCount(SearchResponse response, JsonGenerator json) {
+        SearchResponseWriter.writeTerminatedEarly(response, json);
+        json.writeNumberProperty("count", response.hits().total());
+        SearchResponseWriter.writeShards(response, json);
     }
 
     private static SearchRequest countOnly(SearchRequest search, RestRequest request) {

@@ -2,6 +2,7 @@ package io.diagon.coordinator.api.search;
 
 import static io.diagon.error.SearchException.invalid;
 
+import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.coordinator.core.search.fanout.FanOutOptions;
 import io.diagon.coordinator.core.search.model.PipelineChoice;
@@ -14,6 +15,7 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.remote.RemoteRequest;
 import io.diagon.protocol.search.SearchBody;
 import java.time.Duration;
 import java.util.List;
@@ -30,15 +32,15 @@ public final class SearchParameters {
     static final Parameter<String> SEARCH_TYPE = Parameter.text("search_type");
     private static final Parameter<String> PIPELINE = Parameter.text("search_pipeline");
     private static final Parameter<Boolean> VERBOSE_PIPELINE = Parameter.flag("verbose_pipeline");
-    private static final Parameter<Boolean> PARTIAL_RESULTS = Parameter.flag("allow_partial_search_results");
+    static final Parameter<Boolean> PARTIAL_RESULTS = Parameter.flag("allow_partial_search_results");
     private static final Parameter<Boolean> REQUEST_CACHE = Parameter.flag("request_cache");
     private static final Parameter<Integer> PRE_FILTER_SIZE = Parameter.integer("pre_filter_shard_size");
     private static final Parameter<Integer> REDUCE_SIZE = Parameter.integer("batched_reduce_size");
     private static final Parameter<Integer> CONCURRENT_SHARDS = Parameter.integer("max_concurrent_shard_requests");
     private static final Parameter<Duration> CANCEL_AFTER = Parameter.time("cancel_after_time_interval");
 
-    private static final Parameter<Void> ROUND_TRIPS =
-            Parameter.withoutEffect("ccs_minimize_roundtrips", "There are no remote clusters.");
+    private static final Parameter<Void> ROUND_TRIPS = Parameter.withoutEffect(
+            "ccs_minimize_roundtrips", "A remote cluster always reduces its own shards, which loses no accuracy.");
 
     /** They select the shards and their copies. */
     static final ParameterSet SHARDS = ParameterSet.of(IndexParameters.OPTIONS, ROUTING, PREFERENCE);
@@ -107,6 +109,10 @@ public final class SearchParameters {
 
     String indices() {
         return indices;
+    }
+
+    RemoteRequest.Builder toRemote(ByteString json) {
+        return values.toRemote(indices, json).toBuilder();
     }
 
     /** @param body may name a pipeline */

@@ -2,6 +2,8 @@ package io.diagon.coordinator.api.search;
 
 import io.diagon.coordinator.core.cluster.RequestCost;
 import io.diagon.coordinator.core.cluster.TimedPhase;
+import io.diagon.coordinator.core.search.CrossClusterSearches;
+import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
 import io.diagon.coordinator.core.search.fanout.ShardFailure;
 import io.diagon.coordinator.core.search.model.PipelineTrace;
 import io.diagon.coordinator.core.search.model.SearchPlan;
@@ -11,6 +13,7 @@ import io.diagon.coordinator.http.ShardFailureWriter;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.dsl.reduce.AggregationWriter;
+import io.diagon.error.SearchException;
 import io.diagon.protocol.search.InnerHits;
 import io.diagon.protocol.search.SearchBody;
 import java.util.IdentityHashMap;
@@ -18,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 import tools.jackson.core.JsonGenerator;
 
 /** Writes the response to a search. */
@@ -35,15 +39,47 @@ final class SearchResponseWriter {
 
     /** @param withStatus whether the body has its status, as that of a template or of a search in {@code _msearch} */
     static RestResponse.JsonResponse render(SearchResponse response, Style style, boolean withStatus) {
+        return render(response, style, withStatus, _ -> {});
+    }
+
+    /** Runs a search over several clusters, and returns its response or its error. Blocks. */
+    static RestResponse.JsonResponse render(
+            Supplier<CrossClusterSearches.Result> search, SearchParameters parameters, boolean withStatus) {
+        try {
+            CrossClusterSearches.Result result = search.get();
+            return render(
+                    result.response(),
+                    parameters.style(result.scrollId()),
+                    withStatus,
+                    json -> writeClusters(result, json));
+        } catch (SearchPhaseException failure) {
+            return ShardFailureWriter.response(failure);
+        } catch (SearchException failure) {
+            return ShardFailureWriter.response(
+                    ShardFailureWriter.ofAllShards(failure).orElseThrow(() -> failure));
+        }
+    }
+
+    static void writeClusters(CrossClusterSearches.Result result, JsonGenerator json) {
+        json.writeObjectPropertyStart("_clusters");
+        json.writeNumberProperty("total", result.clusters());
+        json.writeNumberProperty("successful", result.successful());
+        json.writeNumberProperty("skipped", result.clusters() - result.successful());
+        json.writeEndObject();
+    }
+
+    private static RestResponse.JsonResponse render(
+            SearchResponse response, Style style, boolean withStatus, RestResponse.Body clusters) {
         return RestResponse.object(json -> {
-            writeMembers(response, style, json);
+            writeMembers(response, style, clusters, json);
             if (withStatus) {
                 json.writeNumberProperty("status", 200);
             }
         });
     }
 
-    private static void writeMembers(SearchResponse response, Style style, JsonGenerator json) {
+    private static void writeMembers(
+            SearchResponse response, Style style, RestResponse.Body clusters, JsonGenerator json) {
         SearchBody body = response.plan().body();
         JsonMembers.writeIfAny(json, "_scroll_id", style.scrollId());
         JsonMembers.writeIfAny(json, "pit_id", body.getPitId());
@@ -57,6 +93,7 @@ final class SearchResponseWriter {
             json.writeNumberProperty("num_reduce_phases", response.reducePhases());
         }
         writeShards(response, json);
+        clusters.write(json);
         HitWriter writer = new HitWriter(body, style, json);
         writeHits(response, style, writer, json);
         if (body.getAggregationsCount() > 0) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
+import com.google.protobuf.InvalidProtocolBufferException;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.access.Identity;
 import io.diagon.coordinator.core.access.Privileges;
@@ -14,8 +15,10 @@ import io.diagon.coordinator.core.access.resources.ResourceKind;
 import io.diagon.coordinator.core.access.resources.SamlSettings;
 import io.diagon.coordinator.core.access.resources.SecuritySnapshot;
 import io.diagon.coordinator.core.access.resources.UserVariables;
+import io.diagon.coordinator.core.remote.RemoteClusters;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.remote.RemoteUser;
 import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -35,6 +38,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.function.SingletonSupplier;
 
@@ -43,6 +47,7 @@ import org.springframework.util.function.SingletonSupplier;
  * once if the credentials were checked before. Thread-safe.
  */
 public final class Authenticator implements AutoCloseable {
+    private static final String TOKEN_REALM = "token";
     private static final int CACHED = 10_000;
 
     private static final int MAX_BASIC_LENGTH = 1024;
@@ -67,7 +72,7 @@ public final class Authenticator implements AutoCloseable {
             Supplier<LdapLogins> ldap,
             Supplier<Optional<CertificateNames>> certificates,
             Cache<Object, Login> cache) {
-        Identity get(String key, Supplier<Identity> create) {
+        Identity get(Object key, Supplier<Identity> create) {
             return cache.get(key, _ -> new Login(create.get(), Long.MAX_VALUE)).user;
         }
     }
@@ -205,19 +210,63 @@ public final class Authenticator implements AutoCloseable {
                     if (!isRight || user == null) {
                         throw unauthorized();
                     }
-                    return current.get("user " + name, () -> {
-                        Map<String, String> attributes = new TreeMap<>();
-                        user.attributes().forEach((key, value) -> attributes.put("attr.internal." + key, value));
-                        return Identity.of(
-                                Identity.INTERNAL,
-                                name,
-                                user.backendRoles(),
-                                user.opendistroSecurityRoles(),
-                                attributes,
-                                attributes.keySet(), // only administrators write them
-                                current.resources);
-                    });
+                    return current.get("user " + name, () -> internalUser(name, user, List.of(), current.resources));
                 });
+    }
+
+    private static Identity internalUser(
+            String name, Resource.User user, List<String> moreBackendRoles, SecuritySnapshot resources) {
+        Map<String, String> attributes = new TreeMap<>();
+        user.attributes().forEach((key, value) -> attributes.put("attr.internal." + key, value));
+        return Identity.of(
+                Identity.INTERNAL,
+                name,
+                Stream.concat(user.backendRoles().stream(), moreBackendRoles.stream())
+                        .distinct()
+                        .toList(),
+                user.opendistroSecurityRoles(),
+                attributes,
+                attributes.keySet(), // only administrators write them
+                resources);
+    }
+
+    /**
+     * The user that another cluster names. An internal user with an account here also has its roles, so that their
+     * rules hide as much as after a login.
+     *
+     * @param header a {@link RemoteUser} in Base64
+     */
+    Identity remoteUser(Identity token, String header, String uri) {
+        if (!uri.startsWith(RemoteClusters.PATH)
+                || !token.realm().equals(TOKEN_REALM)
+                || !token.privileges().permits(Action.REMOTE_READ)) {
+            throw new SearchException(
+                    ErrorCode.FORBIDDEN,
+                    "only the token of another cluster with [" + Action.REMOTE_READ.permission() + "] may name a user");
+        }
+        Logins current = logins();
+        return current.get(List.of(token.privileges(), Passwords.sha256(header)), () -> {
+            RemoteUser named;
+            try {
+                named = RemoteUser.parseFrom(Base64.getDecoder().decode(header));
+            } catch (InvalidProtocolBufferException malformed) {
+                throw unauthorized();
+            }
+            // The creator of a token chooses its name, which must not get the roles of a user.
+            String name = (named.getRealm().equals(TOKEN_REALM) ? "token:" : "") + named.getName();
+            Resource.User account = current.resources.all(ResourceKind.USERS).get(name);
+            Identity user = account != null && named.getRealm().equals(Identity.INTERNAL)
+                    ? internalUser(name, account, named.getBackendRolesList(), current.resources)
+                    : Identity.of(
+                            named.getRealm(),
+                            name,
+                            named.getBackendRolesList(),
+                            List.of(),
+                            Map.of(),
+                            Set.of(),
+                            current.resources);
+            return user.through(token);
+        });
     }
 
     /** The name that a client claims by basic authentication; empty if there is none. */
@@ -251,7 +300,7 @@ public final class Authenticator implements AutoCloseable {
         return current.get(
                 "token " + id,
                 () -> Identity.of(
-                        "token",
+                        TOKEN_REALM,
                         token.name(),
                         Privileges.of(
                                 token.clusterPermissions(),

@@ -10,6 +10,7 @@ import io.diagon.coordinator.core.access.resources.SecurityStore;
 import io.diagon.coordinator.core.access.resources.Tenancy;
 import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.coordinator.core.index.IndexResolver;
+import io.diagon.coordinator.core.remote.RemoteClusters;
 import io.diagon.coordinator.http.Peer;
 import io.diagon.coordinator.http.RestSecurity;
 import io.diagon.error.ErrorCode;
@@ -148,6 +149,7 @@ public final class RequestLogins implements RestSecurity {
         String tenant =
                 request.headers().get("securitytenant", request.headers().get("security_tenant", ""));
 
+        String remoteUser = request.headers().get(RemoteClusters.USER_HEADER);
         var _ = authenticate
                 .get()
                 .thenCompose(user -> needsPrivateTenant(user, tenant)
@@ -156,6 +158,8 @@ public final class RequestLogins implements RestSecurity {
                                         Thread::startVirtualThread)
                                 .thenCompose(_ -> authenticate.get())
                         : CompletableFuture.completedFuture(user))
+                .thenApply(
+                        user -> remoteUser == null ? user : authenticator.remoteUser(user, remoteUser, request.uri()))
                 .whenComplete((user, failure) -> {
                     if (failure == null) {
                         login.complete(new Accepted(user, tenant, logged, peer));

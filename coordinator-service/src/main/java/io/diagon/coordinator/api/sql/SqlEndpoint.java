@@ -5,6 +5,7 @@ import static io.diagon.error.SearchException.invalid;
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.search.CrossClusterSearches;
 import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
 import io.diagon.coordinator.core.tasks.SearchTasks;
@@ -48,6 +49,7 @@ final class SqlEndpoint implements RestEndpoint {
     private static final int LOGGED_CHARACTERS = 1000;
     private static final List<String> FORMATS = List.of("jdbc", "csv", "raw", "arrow");
 
+    private final CrossClusterSearches clusters;
     private final ClusterStateWatcher watcher;
     private final Searches searches;
     private final TaskRegistry tasks;
@@ -59,7 +61,9 @@ final class SqlEndpoint implements RestEndpoint {
             Searches searches,
             TaskRegistry tasks,
             SearchTasks timeouts,
-            InstantSource clock) {
+            InstantSource clock,
+            CrossClusterSearches clusters) {
+        this.clusters = clusters;
         this.watcher = watcher;
         this.searches = searches;
         this.tasks = tasks;
@@ -169,7 +173,7 @@ final class SqlEndpoint implements RestEndpoint {
             if (language == Language.PPL && timeout.isPositive()) {
                 timeouts.cancelAfter(timeout, task.cancellation(), request.memory());
             }
-            try (UserCluster cluster = new UserCluster(searches, watcher.current(), request, task)) {
+            try (UserCluster cluster = new UserCluster(searches, watcher.current(), request, task, clusters)) {
                 return cluster.run(() -> work.apply(new Sql(parsed, cluster)));
             } finally {
                 logIfSlow(parsed, Duration.ofNanos(System.nanoTime() - start), settings);

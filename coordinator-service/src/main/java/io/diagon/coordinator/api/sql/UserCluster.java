@@ -3,7 +3,9 @@ package io.diagon.coordinator.api.sql;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.search.CrossClusterSearches;
 import io.diagon.coordinator.core.search.PinnedReaders;
+import io.diagon.coordinator.core.search.SearchContexts.Kind;
 import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
 import io.diagon.coordinator.core.search.model.Caller;
@@ -51,11 +53,13 @@ final class UserCluster implements Cluster, AutoCloseable {
             ErrorCode.NODE_NOT_CONNECTED,
             ErrorCode.CIRCUIT_OPEN);
 
+    private final CrossClusterSearches clusters;
     private final Searches searches;
     private final ClusterState state;
     private final RestRequest request;
     private final Access access;
     private final Task task;
+    private final RemoteTables remote;
 
     /** By index expression. A rollover does not change them. */
     private final Map<String, List<SearchRequest.Target>> pinned = new HashMap<>();
@@ -66,12 +70,18 @@ final class UserCluster implements Cluster, AutoCloseable {
     /** Of the last search. So a long scan holds only one page. */
     private RequestMemory pageMemory;
 
-    UserCluster(Searches searches, ClusterState state, RestRequest request, Task task) {
+    UserCluster(Searches searches, ClusterState state, RestRequest request, Task task, CrossClusterSearches clusters) {
+        this.clusters = clusters;
         this.searches = searches;
         this.state = state;
         this.request = request;
         this.access = request.access().to(Action.SEARCH);
         this.task = task;
+        this.remote = new RemoteTables(
+                searches,
+                clusters,
+                Caller.of(access, request.memory(), request.body()).withParent(task),
+                this::nextCaller);
         this.readers = searches.newReaders(false, setting(ClusterSettings.DEFAULT_KEEP_ALIVE));
         this.attemptMemory = request.memory().part();
         this.pageMemory = request.memory().part();
@@ -113,6 +123,9 @@ final class UserCluster implements Cluster, AutoCloseable {
 
     @Override
     public List<IndexMetadata> resolve(String indices) {
+        if (clusters.isRemote(indices)) {
+            return remote.resolve(indices);
+        }
         return searches.prepare(nextCaller(), indices, SearchSource.DEFAULTS, OPTIONS).targets().stream()
                 .map(SearchRequest.Target::index)
                 .toList();
@@ -120,6 +133,9 @@ final class UserCluster implements Cluster, AutoCloseable {
 
     @Override
     public Query parseQuery(String indices, Json query) {
+        if (clusters.isRemote(indices)) {
+            return remote.parseQuery(indices, query);
+        }
         SearchSource source = (body, context) -> body.getShardBuilder().setQuery(QueryParser.parse(query, context));
         return searches.prepare(nextCaller(), indices, source, OPTIONS.withPipeline(PipelineChoice.NONE))
                 .body()
@@ -129,6 +145,11 @@ final class UserCluster implements Cluster, AutoCloseable {
 
     @Override
     public Page search(String indices, SearchBody body, boolean isScroll) {
+        if (clusters.isRemote(indices)) {
+            CrossClusterSearches.Result result =
+                    remote.search(indices, body, isScroll ? setting(QuerySettings.CURSOR_KEEP_ALIVE) : null);
+            return page(result.response(), result.scrollId());
+        }
         SearchRequest search = searches.prepare(nextCaller(), indices, new WholeBody(body), OPTIONS);
         try {
             if (!isScroll) {
@@ -157,13 +178,12 @@ final class UserCluster implements Cluster, AutoCloseable {
 
     @Override
     public Page nextPage(String scrollId) {
+        long keepAlive = setting(QuerySettings.CURSOR_KEEP_ALIVE).toMillis();
         return page(
-                searches.nextPage(
-                                nextCaller(),
-                                scrollId,
-                                setting(QuerySettings.CURSOR_KEEP_ALIVE).toMillis(),
-                                OPTIONS)
-                        .finish(),
+                clusters.isRemote(scrollId, Kind.SCROLL)
+                        ? clusters.nextPage(nextCaller(), scrollId, keepAlive, OPTIONS)
+                        : searches.nextPage(nextCaller(), scrollId, keepAlive, OPTIONS)
+                                .finish(),
                 scrollId);
     }
 
@@ -185,7 +205,9 @@ final class UserCluster implements Cluster, AutoCloseable {
 
     @Override
     public void pin(String indices) {
-        if (!pinned.containsKey(indices)) {
+        if (clusters.isRemote(indices)) {
+            remote.pin(indices, setting(ClusterSettings.DEFAULT_KEEP_ALIVE));
+        } else if (!pinned.containsKey(indices)) {
             SearchRequest search = searches.prepare(
                     nextCaller(),
                     indices,
@@ -199,6 +221,7 @@ final class UserCluster implements Cluster, AutoCloseable {
     @Override
     public void closeScroll(String scrollId) {
         searches.closeScroll(access, scrollId);
+        clusters.close(Caller.ofTask(access, request.memory()), scrollId, Kind.SCROLL);
     }
 
     @Override
@@ -213,6 +236,7 @@ final class UserCluster implements Cluster, AutoCloseable {
 
     @Override
     public void close() {
+        remote.close();
         pageMemory.close();
         readers.close();
     }

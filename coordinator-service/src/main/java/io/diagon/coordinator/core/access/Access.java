@@ -8,6 +8,7 @@ import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.search.SearchContext;
+import io.diagon.settings.RemoteClusterSettings;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -102,7 +103,11 @@ public record Access(
             return;
         }
         for (String name : expression.split(",", -1)) {
-            if (!name.isEmpty() && !name.equals("_all") && !name.startsWith("-") && !Wildcards.isPattern(name)) {
+            if (!name.isEmpty()
+                    && !name.equals("_all")
+                    && !name.startsWith("-")
+                    && !Wildcards.isPattern(name)
+                    && !(action.takesRemoteNames() && RemoteClusterSettings.isRemote(name, state.settings()))) {
                 checkName(state, name);
             }
         }

@@ -28,6 +28,7 @@ public enum Action {
     SQL(Scope.CLUSTER, "cluster:admin/opensearch/sql"),
     PPL(Scope.CLUSTER, "cluster:admin/opensearch/ppl"),
     MULTI_TERM_VECTORS(Scope.CLUSTER, "indices:data/read/mtv"),
+    REMOTE_READ(Scope.CLUSTER, "indices:data/read/remote"),
     SCROLL(Scope.CLUSTER, "indices:data/read/scroll"),
     CLEAR_SCROLL(Scope.CLUSTER, "indices:data/read/scroll/clear"),
 
@@ -207,6 +208,14 @@ public enum Action {
     /** Whether the action shows no documents of an index and changes none. */
     boolean onlyMonitors() {
         return scope != Scope.INDEX || permission.startsWith("indices:monitor/");
+    }
+
+    /** Whether its routes take names such as {@code west:logs}, which the remote cluster authorizes. */
+    boolean takesRemoteNames() {
+        return switch (this) {
+            case SEARCH, SEARCH_TEMPLATE, CREATE_PIT, FIELD_CAPS, RESOLVE_INDEX -> true;
+            default -> false;
+        };
     }
 
     /** The action that the request needs on the indices that it reads. */

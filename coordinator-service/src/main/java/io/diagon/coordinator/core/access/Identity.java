@@ -67,6 +67,20 @@ public record Identity(
         return new Identity(realm, name, backendRoles, roles, attributes, privileges);
     }
 
+    /**
+     * This user of another cluster, with only the permissions that the token of that cluster has too.
+     * The name begins with that of the token, so logs show both, and the caller cannot choose one that they ignore.
+     */
+    public Identity through(Identity token) {
+        return new Identity(
+                "remote:" + realm,
+                token.name + ':' + name,
+                backendRoles,
+                roles,
+                attributes,
+                privileges.within(token.privileges));
+    }
+
     /** Owns scrolls and points in time. Equal names in two realms are two users. */
     public String principal() {
         return principal(realm, name);

@@ -62,6 +62,20 @@ record IndexRules(List<String> queries, List<SourceFilter> fields, List<String> 
         return new IndexRules(union(queries, other.queries), union(fields, other.fields), union(masked, other.masked));
     }
 
+    /** A visible document and a visible field pass the rules of both. */
+    IndexRules within(IndexRules limit) {
+        IndexRules both = with(limit);
+        if (queries.isEmpty() || limit.queries.isEmpty()) {
+            return both;
+        }
+        String query = "{\"bool\": {\"filter\": [" + anyQuery() + "," + limit.anyQuery() + "]}}";
+        return new IndexRules(List.of(query), both.fields, both.masked);
+    }
+
+    private String anyQuery() {
+        return "{\"bool\": {\"should\": [" + String.join(",", queries) + "]}}";
+    }
+
     private static <T> List<T> union(List<T> one, List<T> other) {
         return Stream.concat(one.stream(), other.stream()).distinct().toList();
     }

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.core.access;
 
+import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.resources.NamePatterns;
@@ -68,6 +69,10 @@ public final class Privileges {
     private final List<Grant> grants;
     private final Tenants tenants;
     private final ByteString maskingKey;
+
+    /** Must permit each action on an index too; null: none. */
+    private final @Nullable Privileges limit;
+
     private final Set<Action> somewhere = EnumSet.noneOf(Action.class);
     private final Set<Action> everywhere = EnumSet.noneOf(Action.class);
     private final Set<Action> unrestricted = EnumSet.noneOf(Action.class);
@@ -76,6 +81,16 @@ public final class Privileges {
     private volatile SoftReference<@Nullable Derived> derived = new SoftReference<>(null);
 
     private Privileges(Set<Action> cluster, List<Grant> grants, Tenants tenants, ByteString maskingKey) {
+        this(cluster, grants, tenants, maskingKey, null);
+    }
+
+    private Privileges(
+            Set<Action> cluster,
+            List<Grant> grants,
+            Tenants tenants,
+            ByteString maskingKey,
+            @Nullable Privileges limit) {
+        this.limit = limit;
         this.tenants = tenants;
         this.cluster = cluster;
         this.grants = grants;
@@ -91,6 +106,17 @@ public final class Privileges {
                         .forEach(unrestricted::add);
             }
         }
+        if (limit != null) {
+            somewhere.retainAll(limit.somewhere);
+            everywhere.retainAll(limit.everywhere);
+            unrestricted.retainAll(limit.unrestricted);
+        }
+    }
+
+    /** The intersection with the permissions of another cluster's token, for the calls of that cluster. */
+    Privileges within(Privileges token) {
+        return new Privileges(
+                Sets.intersection(Set.of(Action.REMOTE_READ), token.cluster), grants, token.tenants, maskingKey, token);
     }
 
     /** Expands action groups and user variables, and adds the permissions on the indices of the user's tenants. */
@@ -174,24 +200,28 @@ public final class Privileges {
 
     /** Looks only at the name, which need not exist. */
     boolean permits(Action action, String name) {
-        return grants.stream().anyMatch(grant -> grant.permits(action, name) && grant.names.test(name));
+        return grants.stream().anyMatch(grant -> grant.permits(action, name) && grant.names.test(name))
+                && (limit == null || limit.permits(action, name));
     }
 
     boolean permits(Action action, IndexMetadata index) {
         return grants.stream().anyMatch(grant -> grant.permits(action, index.getName()) && grant.covers(index))
+                && (limit == null || limit.permits(action, index))
                 && (!action.needsWholeIndex() || rules(index).equals(IndexRules.NONE));
     }
 
     /** Whether the user has document or field rules on any index. */
     boolean hasRules() {
-        return grants.stream().anyMatch(grant -> !grant.rules.equals(IndexRules.NONE));
+        return grants.stream().anyMatch(grant -> !grant.rules.equals(IndexRules.NONE))
+                || (limit != null && limit.hasRules());
     }
 
     IndexRules rules(IndexMetadata index) {
-        return grants.stream()
+        IndexRules own = grants.stream()
                 .filter(grant -> grant.covers(index))
                 .map(Grant::rules)
                 .reduce(IndexRules.NONE, IndexRules::with);
+        return limit == null ? own : own.within(limit.rules(index));
     }
 
     /** The state with only the indices on which the action is permitted, and with only their visible fields. */

@@ -25,8 +25,8 @@ public final class SettingsWriter {
      * A value that the user wrote as an array. It stays one even with a single text, because analyzers split other
      * texts at their commas.
      */
-    private static final class ArrayValue extends ArrayList<String> {
-        ArrayValue(List<String> values) {
+    public static final class ArrayValue extends ArrayList<String> {
+        public ArrayValue(List<String> values) {
             super(values);
         }
     }

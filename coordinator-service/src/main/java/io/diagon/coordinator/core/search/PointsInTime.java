@@ -142,6 +142,9 @@ public final class PointsInTime {
     /** Plans a search on the readers of the context. */
     SearchPlan plan(SearchRequest request, SearchContext context) {
         request.access().checkOwner(context);
+        if (context.getClustersCount() > 0) {
+            throw SearchException.invalid("this API does not support a point in time with remote indices");
+        }
         checkKeepAlive(request.body().getPitKeepAliveMillis(), context.getSalt().isEmpty());
         ClusterState now = state.get();
         Map<String, List<Query>> filters = new HashMap<>();

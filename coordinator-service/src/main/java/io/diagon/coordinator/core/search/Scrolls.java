@@ -36,26 +36,17 @@ final class Scrolls {
 
     ScrollPage start(SearchRequest request, long keepAliveMillis) {
         SearchBody body = request.body();
-        int sortFields = body.getShard().getSortCount();
-        SearchBody.Builder paged = withTieBreaker(body);
+        SearchContext.Builder scroll = contextOf(body);
         SearchContext opened =
                 pointsInTime.open(request, keepAliveMillis, ByteString.EMPTY).context();
         if (opened.getReadersCount() == 1
                 && body.getShard().getSortList().stream().anyMatch(SortField::getDoc)) {
-            paged.getShardBuilder().removeSort(sortFields); // _doc has no ties in one shard
+            scroll.getBodyBuilder()
+                    .getShardBuilder()
+                    .removeSort(scroll.getSortFields()); // _doc has no ties in one shard
         }
-        SearchContext context = opened.toBuilder()
-                .setBody(paged)
-                .setSortFields(sortFields)
-                .setScoresWanted(sortFields == 0 || body.getShard().getTrackScores())
-                .build();
-        SearchContext.Builder next = context.toBuilder();
-        // Only the first page contains aggregations and the times of the phases.
-        next.getBodyBuilder()
-                .clearPhaseTook()
-                .clearAggregations()
-                .getShardBuilder()
-                .clearAggregations();
+        SearchContext context = scroll.mergeFrom(opened).build();
+        SearchContext.Builder next = forLaterPages(context);
         try {
             SearchResponse first = page(request, context, keepAliveMillis, SortKey.getDefaultInstance())
                     .finish();
@@ -68,6 +59,26 @@ final class Scrolls {
             pointsInTime.close(List.of(context)); // the caller gets no id that could close it
             throw failure;
         }
+    }
+
+    /** The context of a scroll with this body, without its readers. */
+    static SearchContext.Builder contextOf(SearchBody body) {
+        int sortFields = body.getShard().getSortCount();
+        return SearchContext.newBuilder()
+                .setBody(withTieBreaker(body))
+                .setSortFields(sortFields)
+                .setScoresWanted(sortFields == 0 || body.getShard().getTrackScores());
+    }
+
+    /** Only the first page contains aggregations and the times of the phases. */
+    static SearchContext.Builder forLaterPages(SearchContext first) {
+        SearchContext.Builder next = first.toBuilder();
+        next.getBodyBuilder()
+                .clearPhaseTook()
+                .clearAggregations()
+                .getShardBuilder()
+                .clearAggregations();
+        return next;
     }
 
     /** @param request carries the timeout and the memory; its body and targets are replaced by those of the scroll */
@@ -96,18 +107,24 @@ final class Scrolls {
                 .finish();
     }
 
-    private PendingResult<SearchResponse> search(
-            SearchRequest request, SearchContext context, long keepAliveMillis, SortKey after) {
+    static SearchBody bodyOfPage(SearchContext context, long keepAliveMillis, SortKey after) {
         SearchBody.Builder body = context.getBody().toBuilder().setPitKeepAliveMillis(keepAliveMillis);
         body.getShardBuilder().clearSearchAfter().addAllSearchAfter(after.getValuesList());
         if (context.hasTotalHits()) {
             body.getShardBuilder().clearTrackTotalHitsUpTo();
         }
-        return phases.start(request.part(body.build()), paged -> pointsInTime.plan(paged, context))
+        return body.build();
+    }
+
+    private PendingResult<SearchResponse> search(
+            SearchRequest request, SearchContext context, long keepAliveMillis, SortKey after) {
+        return phases.start(
+                        request.part(bodyOfPage(context, keepAliveMillis, after)),
+                        paged -> pointsInTime.plan(paged, context))
                 .then(Scrolls::requireReaders);
     }
 
-    private static SearchResponse requireReaders(SearchResponse response) {
+    static SearchResponse requireReaders(SearchResponse response) {
         if (response.failures().stream().anyMatch(failure -> failure.code() == ErrorCode.SEARCH_CONTEXT_MISSING)) {
             // All later pages would lack this shard too.
             throw new SearchPhaseException("query", "Partial shards failure", response.failures());
@@ -143,7 +160,7 @@ final class Scrolls {
     }
 
     /** Restores the sort of the user, so the response shows no other sort values, and the total of the first page. */
-    private static SearchResponse asRequested(SearchResponse response, SearchContext context) {
+    static SearchResponse asRequested(SearchResponse response, SearchContext context) {
         SearchBody paged = response.plan().body();
         List<SortField> sort = paged.getShard().getSortList().subList(0, context.getSortFields());
         SearchHits page = response.hits();

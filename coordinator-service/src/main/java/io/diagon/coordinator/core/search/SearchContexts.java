@@ -35,7 +35,9 @@ public final class SearchContexts {
     /** The API that an id belongs to. */
     public enum Kind {
         SCROLL,
-        POINT_IN_TIME;
+        POINT_IN_TIME,
+        /** The readers of one cluster, within the id of a search over several. */
+        CLUSTER_PART;
 
         private String invalidIdMessage(String id) {
             return this == SCROLL

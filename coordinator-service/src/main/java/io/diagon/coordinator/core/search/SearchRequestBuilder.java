@@ -31,6 +31,7 @@ import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.settings.ClusterSettings;
 import io.diagon.settings.IndexSettings;
+import io.diagon.settings.RemoteClusterSettings;
 import io.diagon.settings.RequestSettings;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -75,8 +76,10 @@ final class SearchRequestBuilder {
         long nowMillis = System.currentTimeMillis();
         boolean pit = source.hasPointInTime();
         if (pit && !expression.isEmpty()) {
-            throw SearchException.validation(
-                    "[indices] cannot be used with point in time. " + "Do not specify any index with point in time.");
+            throw indicesWithPointInTime();
+        }
+        if (RemoteClusterSettings.isRemote(expression, whole.settings())) {
+            throw SearchException.invalid("this API does not support remote indices [" + expression + "]");
         }
         requireKnown(now);
         List<ResolvedIndex> indices = pit
@@ -120,6 +123,11 @@ final class SearchRequestBuilder {
         }
         return new SearchRequest(
                 caller, targets, search.build(), options.withDefaults(now.settings()), new Cancellation(), steps);
+    }
+
+    static SearchException indicesWithPointInTime() {
+        return SearchException.validation(
+                "[indices] cannot be used with point in time. Do not specify any index with point in time.");
     }
 
     /** Defaults stay out of the request, so that data nodes of version 1.0 can answer it. */

@@ -127,7 +127,7 @@ public final class Searches {
         return response;
     }
 
-    private PendingResult<SearchResponse> observe(
+    PendingResult<SearchResponse> observe(
             SearchRequest search, Function<SearchRequest, PendingResult<SearchResponse>> start) {
         SearchRequest task = asTask(search);
         return start.apply(task)
@@ -207,8 +207,8 @@ public final class Searches {
         SearchBody.Builder body = SearchBodyParser.defaults(System.currentTimeMillis());
         body.getShardBuilder().setQuery(query);
         var target = new SearchRequest.Target(index, List.of(), routing.isEmpty() ? Set.of() : Set.of(routing));
-        return phases.statistics(
-                withoutTask(new SearchRequest(caller, List.of(target), body.build(), SearchOptions.DEFAULT)));
+        return phases.statistics(phases.plan(
+                withoutTask(new SearchRequest(caller, List.of(target), body.build(), SearchOptions.DEFAULT))));
     }
 
     /** How many aggregations of each type the valid searches since the start have had. */
@@ -222,7 +222,7 @@ public final class Searches {
     }
 
     /** Lists the search as a task, by which users can see and cancel it. */
-    private SearchRequest asTask(SearchRequest search) {
+    SearchRequest asTask(SearchRequest search) {
         Caller caller = search.caller();
         if (caller.isTask()) {
             return withoutTask(search);
@@ -237,7 +237,7 @@ public final class Searches {
         return withTimeLimit(search);
     }
 
-    private SearchRequest withTimeLimit(SearchRequest search) {
+    SearchRequest withTimeLimit(SearchRequest search) {
         Duration limit = search.options().cancelAfter();
         if (limit != null && !limit.isNegative()) {
             tasks.cancelAfter(limit, search.cancellation(), search.memory());

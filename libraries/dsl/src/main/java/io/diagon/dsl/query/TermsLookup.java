@@ -58,7 +58,7 @@ final class TermsLookup {
         IndexedDocuments.Reference document = new IndexedDocuments.Reference(
                 lookup.textOr("index", ""), lookup.textOr("id", ""), lookup.textOr("routing", ""), "", null);
         ByteString source = lookup.flag("store", false)
-                ? context.documents().readStored(document).withStoredFields()
+                ? context.documents().readStoredFields(document)
                 : context.documents().read(document);
         return source == null || source.isEmpty()
                 ? List.of()

@@ -25,8 +25,8 @@ import java.util.stream.IntStream;
  * Runs the searches for the {@code inner_hits} of {@code collapse}: each of them once for each hit on the page, with
  * the group's documents, unless {@link SmallGroups} finds them all at once.
  */
-final class GroupSearches {
-    private static final int CONCURRENT_SEARCHES = 16;
+public final class GroupSearches {
+    public static final int CONCURRENT_SEARCHES = 16;
 
     private GroupSearches() {}
 
@@ -46,9 +46,7 @@ final class GroupSearches {
     private static SearchResponse addTo(SearchResponse response, Starter starter) {
         SearchRequest request = response.plan().request();
         List<SearchHit> hits = response.hits().hits();
-        List<SortValue> groups = hits.stream()
-                .map(hit -> hit.shardResult().response().getTopHits().getCollapseValues(hit.position()))
-                .toList();
+        List<SortValue> groups = hits.stream().map(GroupSearches::groupOf).toList();
         List<List<SearchResponse>> found = request.body().getGroupSearchesList().stream()
                 .map(search -> new SmallGroups(request, search, groups)
                         .run(starter)
@@ -75,8 +73,13 @@ final class GroupSearches {
         return found;
     }
 
+    /** The value by which the search has collapsed the hit. */
+    public static SortValue groupOf(SearchHit hit) {
+        return hit.shardResult().response().getTopHits().getCollapseValues(hit.position());
+    }
+
     /** Restricts the search to some groups. The group without a value must be alone. */
-    static SearchBody ofGroups(SearchBody search, SearchBody outer, List<SortValue> groups) {
+    public static SearchBody ofGroups(SearchBody search, SearchBody outer, List<SortValue> groups) {
         BoolQuery.Builder query = BoolQuery.newBuilder();
         ShardSearchRequest.Builder shard = search.getShard().toBuilder();
         if (outer.getShard().hasRules()) {

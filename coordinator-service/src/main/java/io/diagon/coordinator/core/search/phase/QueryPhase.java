@@ -177,12 +177,13 @@ public final class QueryPhase {
     }
 
     /** Sums up the term statistics of shards. */
-    private static final class StatisticsSum {
+    public static final class StatisticsSum {
         private final Map<String, TermStatistics.Field.Builder> fields = new TreeMap<>();
         private final Map<String, Map<ByteString, TermStatistics.Term.Builder>> terms = new TreeMap<>();
         private long maxDoc;
 
-        static TermStatistics of(List<TermStatistics> shards) {
+        /** The statistics of one shard with the documents of all. */
+        public static TermStatistics of(List<TermStatistics> shards) {
             StatisticsSum sum = new StatisticsSum();
             shards.forEach(sum::add);
             return sum.total();

@@ -94,7 +94,7 @@ final class ReducePhase {
         return hasScripts ? scriptThreads.call(reduce) : reduce.apply(scriptThreads.scripts());
     }
 
-    private static long heapBytes(QueryPhase.Results results) {
+    static long heapBytes(QueryPhase.Results results) {
         long documents = 0;
         long others = 0;
         for (ShardQueryResult result : results.shardResults()) {

@@ -22,6 +22,7 @@ import io.diagon.coordinator.core.search.model.SearchResponse;
 import io.diagon.coordinator.core.search.model.SearchSteps;
 import io.diagon.coordinator.core.search.model.ShardProfile;
 import io.diagon.error.ErrorCode;
+import io.diagon.protocol.remote.RemoteResponse;
 import io.diagon.protocol.search.TermStatistics;
 import io.diagon.script.ScriptThreads;
 import java.time.Duration;
@@ -95,41 +96,75 @@ public final class SearchPhases {
 
     /** @param planning selects the shards and their copies, also for the searches within this one */
     public PendingResult<SearchResponse> start(SearchRequest request, Function<SearchRequest, SearchPlan> planning) {
-        return start(firstAttempt(planning.apply(request)), planning, UnaryOperator.identity());
+        return start(
+                firstAttempt(planning.apply(request)),
+                planning,
+                new Scope(UnaryOperator.identity(), reducePhase::start),
+                UnaryOperator.identity());
     }
 
+    /** Starts this cluster's part of a search over several clusters. */
+    public PendingResult<SearchResponse> startPart(
+            SearchRequest request, Function<SearchRequest, SearchPlan> planning, ClusterReduce reduce) {
+        return start(
+                firstAttempt(planning.apply(request)),
+                planning,
+                new Scope(reduce::withName, reduce::start),
+                UnaryOperator.identity());
+    }
+
+    /** Reduces the parts of all clusters to one response. Blocks. */
+    public SearchResponse merge(SearchRequest request, List<RemoteResponse> parts) {
+        ClusterResults results = new ClusterResults(request, parts);
+        SearchRun.Reduced reduced = reducePhase
+                .start(new SearchRun.Queried(firstAttempt(results.plan()), results.queried(), request.nanoTime()))
+                .finish();
+        return response(reduced, results.fetched(reduced.hits().hits()));
+    }
+
+    /** The steps in which a whole search differs from the part of one cluster. */
+    private record Scope(
+            UnaryOperator<SearchRun> beforeQuery,
+            Function<SearchRun.Queried, PendingResult<SearchRun.Reduced>> reduce) {}
+
     private PendingResult<SearchResponse> start(
-            SearchRun run, Function<SearchRequest, SearchPlan> planning, UnaryOperator<List<SearchHit>> selection) {
+            SearchRun run,
+            Function<SearchRequest, SearchPlan> planning,
+            Scope scope,
+            UnaryOperator<List<SearchHit>> selection) {
         ReaderRenewal.HeldReaders readers = renewal.hold();
         run.request().memory().onClose(readers::close); // also after a failure
         run.plan().shards().forEach(readers::add);
         return canMatchPhase
                 .start(run)
                 .thenStart(this::collectStatistics)
-                .thenStart(scored -> query(scored, readers))
+                .thenStart(scored -> query(scope.beforeQuery.apply(scored), readers))
                 .thenStart(queried -> phraseCollation.start(queried, state))
-                .thenStart(reducePhase::start)
+                .thenStart(scope.reduce)
                 .thenStart(
                         reduced -> fetch(reduced, selection.apply(reduced.hits().hits())))
                 .thenStart(WatchedReads::report)
                 .thenStart(response -> GroupSearches.start(
-                        response, (group, best) -> start(firstAttempt(planning.apply(group)), planning, best)))
+                        response, (group, best) -> start(firstAttempt(planning.apply(group)), planning, scope, best)))
                 .thenStart(response -> {
                     readers.close();
                     return runResponseProcessors(response);
                 })
-                .recover(CopyLostException.class, _ -> startAgain(run, planning, selection));
+                .recover(CopyLostException.class, _ -> startAgain(run, planning, scope, selection));
     }
 
     private PendingResult<SearchResponse> startAgain(
-            SearchRun run, Function<SearchRequest, SearchPlan> planning, UnaryOperator<List<SearchHit>> selection) {
+            SearchRun run,
+            Function<SearchRequest, SearchPlan> planning,
+            Scope scope,
+            UnaryOperator<List<SearchHit>> selection) {
         return PendingResult.blocking(() -> run.nextAttempt(planning.apply(run.request())))
-                .thenStart(next -> start(next, planning, selection));
+                .thenStart(next -> start(next, planning, scope, selection));
     }
 
-    /** Returns the statistics of the query's terms in the shards that the request searches, without searching them. */
-    public TermStatistics statistics(SearchRequest request) {
-        return statistics(firstAttempt(plan(request)));
+    /** Returns the statistics of the query's terms in the shards of the plan, without searching them. */
+    public TermStatistics statistics(SearchPlan plan) {
+        return statistics(firstAttempt(plan));
     }
 
     /** Selects the current copies of the shards. */

@@ -49,7 +49,10 @@ record WatchedReads(ComplianceLog log) {
 
     private void topHits(Message part) {
         if (part instanceof PartialAggregation aggregation && aggregation.hasTopHits()) {
-            TopHitsMetric.hits(aggregation).getDocumentsList().forEach(hit -> document(hit.getIndexName(), hit));
+            for (FetchedDocument hit : TopHitsMetric.hits(aggregation).getDocumentsList()) {
+                String index = hit.getIndexName(); // may begin with a cluster and a colon
+                document(index.substring(index.lastIndexOf(':') + 1), hit);
+            }
         }
         RequestParts.children(part).forEach(this::topHits);
     }

@@ -2,8 +2,8 @@ package io.diagon.coordinator.core.search.pipeline;
 
 import static io.diagon.error.SearchException.invalid;
 
+import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
-import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.index.ResolvedIndex;
 import io.diagon.coordinator.core.search.PipelineRunner;
 import io.diagon.coordinator.core.search.model.PipelineChoice;
@@ -18,7 +18,6 @@ import io.diagon.protocol.cluster.StoredCode;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.script.ScriptThreads;
 import io.diagon.script.runtime.JsonMaps;
-import io.diagon.settings.IndexSettings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -72,7 +71,7 @@ public final class SearchPipelines implements PipelineRunner {
     @Override
     public SearchSteps start(
             PipelineChoice choice, List<ResolvedIndex> indices, SearchBody.Builder body, QueryContext context) {
-        StoredCode definition = find(context.state(), choice.name(), choice.inBody(), indices);
+        StoredCode definition = choice.find(context.state(), Lists.transform(indices, ResolvedIndex::index));
         if (definition == null) {
             if (choice.verboseBody() != null) {
                 throw invalid("The 'verbose pipeline' option requires a search pipeline to be defined.");
@@ -82,42 +81,6 @@ public final class SearchPipelines implements PipelineRunner {
         Attempt.requireVirtualThread();
         SearchSteps steps = start(definition, new PipelineSearch(body, context, new HashMap<>()), choice.verboseBody());
         return choice.changesHits() ? steps : SearchSteps.NONE;
-    }
-
-    /**
-     * Returns the definition of the pipeline of a search; null: it has none. Indices with different default pipelines
-     * have none.
-     */
-    private static @Nullable StoredCode find(
-            ClusterState state, @Nullable String parameter, @Nullable Json member, List<ResolvedIndex> indices) {
-        if (member != null && member.isObject()) {
-            if (parameter != null) {
-                throw invalid(
-                        "Both named and inline search pipeline were specified. Please only specify one or the other.");
-            }
-            return StoredCode.newBuilder().setDefinition(member.toBytes()).build();
-        }
-        String id = parameter != null ? parameter : member != null ? member.asText() : defaultOf(indices);
-        if (id.equals(IndexSettings.NO_PIPELINE)) {
-            return null;
-        }
-        StoredCode stored = state.code(StoredCode.Kind.SEARCH_PIPELINE, id);
-        if (stored == null) {
-            throw invalid("Pipeline " + id + " is not defined");
-        }
-        return stored;
-    }
-
-    private static String defaultOf(List<ResolvedIndex> indices) {
-        String common = IndexSettings.NO_PIPELINE;
-        for (ResolvedIndex index : indices) {
-            String own = index.index().getSettingsOrDefault(IndexSettings.DEFAULT_SEARCH_PIPELINE.name(), common);
-            if (!common.equals(IndexSettings.NO_PIPELINE) && !common.equals(own)) {
-                return IndexSettings.NO_PIPELINE;
-            }
-            common = own;
-        }
-        return common;
     }
 
     /** @throws SearchException if the pipeline can not be stored */

@@ -1,0 +1,32 @@
+{{/* The setting diagon.remote-clusters of the coordinators */}}
+{{- define "diagon.remoteClusters.config" -}}
+{{- range $name, $remote := .Values.remoteClusters }}
+{{ quote $name }}:
+  urls: {{ toJson .urls }}
+  {{- if .tokenSecret }}
+  token-file: /etc/diagon-remote-clusters/{{ $name }}/token
+  {{- end }}
+  {{- if .caSecret }}
+  certificate-authorities: [/etc/diagon-remote-clusters/{{ $name }}/ca.crt]
+  {{- end }}
+{{- end }}
+{{- end -}}
+
+{{/* Adds the tokens and authorities of remote clusters to the values of the coordinators. Arguments: dict root, into */}}
+{{- define "diagon.remoteClusters.volumes" -}}
+{{- $sources := list -}}
+{{- range $name, $remote := .root.Values.remoteClusters -}}
+{{- range $key, $secret := dict "token" .tokenSecret "ca.crt" .caSecret -}}
+{{- if $secret -}}
+{{- $item := dict "key" $key "path" (printf "%s/%s" $name $key) -}}
+{{- $sources = append $sources (dict "secret" (dict "name" $secret "items" (list $item))) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+{{- if $sources -}}
+{{- $volume := dict "name" "remote-clusters" "projected" (dict "sources" $sources) -}}
+{{- $mount := dict "name" "remote-clusters" "mountPath" "/etc/diagon-remote-clusters" "readOnly" true -}}
+{{- $_ := set .into "extraVolumes" (append (.into.extraVolumes | default list) $volume) -}}
+{{- $_ := set .into "extraVolumeMounts" (append (.into.extraVolumeMounts | default list) $mount) -}}
+{{- end -}}
+{{- end -}}
