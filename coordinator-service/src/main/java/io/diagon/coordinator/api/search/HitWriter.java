@@ -1,14 +1,11 @@
 package io.diagon.coordinator.api.search;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.WireFormat;
 import io.diagon.cluster.ShardKey;
 import io.diagon.coordinator.core.search.SourceFiltering;
 import io.diagon.coordinator.core.search.model.SearchHits.SearchHit;
 import io.diagon.coordinator.core.search.model.SearchResponse;
 import io.diagon.coordinator.core.search.model.Suggestion;
-import io.diagon.dsl.EncodedFields;
 import io.diagon.dsl.format.FieldValueWriter;
 import io.diagon.dsl.format.ValueFormatter;
 import io.diagon.dsl.json.JsonMembers;
@@ -26,7 +23,6 @@ import io.diagon.protocol.search.SortField;
 import io.diagon.protocol.search.SortKey;
 import io.diagon.protocol.search.SortValue;
 import io.diagon.protocol.search.TopHits;
-import java.io.IOException;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.IdentityHashMap;
@@ -52,7 +48,6 @@ final class HitWriter {
     private final FieldValueWriter fieldValues;
     private final @Nullable SourceFiltering filtering;
     private final List<HitWriter> innerHits = new ArrayList<>();
-    private SerializableString lastIndex = new SerializedString("");
 
     HitWriter(SearchBody body, SearchResponseWriter.Style style, JsonGenerator json) {
         this(
@@ -95,12 +90,12 @@ final class HitWriter {
     }
 
     void write(SearchHit hit) {
-        List<ByteString> sortKeys = hit.shardResult().sortKeys();
+
         write(
                 hit.document(),
                 hit.shardResult().shard().id().getIndexName(),
                 hit.score(),
-                sortKeys.isEmpty() ? null : sortKeys.get(hit.position()),
+                hit.sortKey(),
                 hit.shardResult().response().getTopHits(),
                 hit);
     }
@@ -124,7 +119,7 @@ final class HitWriter {
                     document,
                     index.isEmpty() ? document.getIndexName() : index,
                     i < top.getScoresCount() ? top.getScores(i) : Float.NaN,
-                    i < top.getSortKeysCount() ? top.getSortKeys(i).toByteString() : null,
+                    i < top.getSortKeysCount() ? top.getSortKeys(i) : null,
                     top,
                     null);
         }
@@ -133,7 +128,6 @@ final class HitWriter {
     }
 
     /**
-     * @param sortKey an encoded {@link SortKey}
      * @param top the hits that the sort key comes from
      * @param hit null for a hit within a hit or a bucket
      */
@@ -141,7 +135,7 @@ final class HitWriter {
             FetchedDocument document,
             String index,
             float score,
-            @Nullable ByteString sortKey,
+            @Nullable SortKey sortKey,
             TopHits top,
             @Nullable SearchHit hit) {
 
@@ -151,10 +145,7 @@ final class HitWriter {
             json.writeStringProperty("_shard", ShardKey.describe(shard));
             json.writeStringProperty("_node", hit.shardResult().node().getId());
         }
-        if (!index.equals(lastIndex.getValue())) {
-            lastIndex = new SerializedString(index);
-        }
-        json.writeName(INDEX).writeString(lastIndex);
+        json.writeName(INDEX).writeString(index);
         if (!fetch.getWithoutIds()) {
             json.writeName(ID).writeString(document.getId());
         }
@@ -284,7 +275,6 @@ final class HitWriter {
     /** Writes {@code sort}: the sort values of a hit, in the format that {@code search_after} accepts. */
     private static final class SortValueWriter {
         private final List<SortField> fields;
-        private final boolean[] isFormatted;
         /** By shard, because a field can have different types in different indices. */
         private final IdentityHashMap<TopHits, List<ValueFormatter>> texts = new IdentityHashMap<>();
 
@@ -292,31 +282,20 @@ final class HitWriter {
 
         SortValueWriter(List<SortField> fields, JsonGenerator json) {
             this.fields = fields;
-            this.isFormatted = new boolean[fields.size()];
-            for (int i = 0; i < isFormatted.length; i++) {
-                isFormatted[i] = !fields.get(i).getFormat().isEmpty();
-            }
             this.json = json;
         }
 
         /**
-         * @param key an encoded {@link SortKey}. It may have more values than the sort of the user
+         * @param key may have more values than the sort of the user
          * @param hits the hits of the shard that the key comes from
          */
-        void write(ByteString key, TopHits hits) {
-            if (isFormatted.length == 0) {
+        void write(SortKey key, TopHits hits) {
+            if (fields.isEmpty()) {
                 return;
             }
             json.writeName(SORT).writeStartArray();
-            CodedInputStream input = key.newCodedInput();
-            try {
-                for (int i = 0; i < isFormatted.length && input.readTag() != 0; i++) {
-                    int outer = input.pushLimit(input.readRawVarint32());
-                    writeValue(input, i, hits);
-                    input.popLimit(outer);
-                }
-            } catch (IOException failure) {
-                throw EncodedFields.malformed(failure);
+            for (int i = 0; i < Math.min(fields.size(), key.getValuesCount()); i++) {
+                writeValue(key.getValues(i), i, hits);
             }
             json.writeEndArray();
         }
@@ -335,25 +314,22 @@ final class HitWriter {
             return formats;
         }
 
-        private void writeValue(CodedInputStream value, int field, TopHits hits) throws IOException {
-            switch (WireFormat.getTagFieldNumber(value.readTag())) {
-                case SortValue.LONG_VALUE_FIELD_NUMBER -> {
-                    if (isFormatted[field]) {
-                        json.writeString(text(field, hits).text(value.readSInt64()));
+        private void writeValue(SortValue value, int field, TopHits hits) {
+            switch (value.getKindCase()) {
+                case LONG_VALUE -> {
+                    if (fields.get(field).getFormat().isEmpty()) {
+                        json.writeNumber(value.getLongValue());
                     } else {
-                        json.writeNumber(value.readSInt64());
+                        json.writeString(text(field, hits).text(value.getLongValue()));
                     }
                 }
-                case SortValue.DOUBLE_VALUE_FIELD_NUMBER -> json.writeNumber(value.readDouble());
-                case SortValue.STRING_VALUE_FIELD_NUMBER ->
-                    json.writeString(text(field, hits).text(value.readByteArray()));
-                case SortValue.UNSIGNED_LONG_VALUE_FIELD_NUMBER ->
-                    json.writeNumber(Long.toUnsignedString(value.readUInt64()));
-                case SortValue.SCORE_FIELD_NUMBER -> json.writeNumber(value.readFloat());
-                default -> {
-                    value.skipRawBytes(value.getBytesUntilLimit());
-                    json.writeNull();
-                }
+                case DOUBLE_VALUE -> json.writeNumber(value.getDoubleValue());
+                case STRING_VALUE ->
+                    json.writeString(
+                            text(field, hits).text(value.getStringValue().toByteArray()));
+                case UNSIGNED_LONG_VALUE -> json.writeNumber(Long.toUnsignedString(value.getUnsignedLongValue()));
+                case SCORE -> json.writeNumber(value.getScore());
+                case NULL_VALUE, KIND_NOT_SET -> json.writeNull();
             }
         }
     }
