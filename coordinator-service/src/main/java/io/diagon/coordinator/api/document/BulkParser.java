@@ -81,6 +81,8 @@ public final class BulkParser {
     }
 
     private List<BulkItem> items() {
+        ActionLine parsed = null;
+        ByteString parsedLine = ByteString.EMPTY;
         while (position < body.size()) {
             ByteString actionLine = nextLine();
             if (isBlank(actionLine)) {
@@ -93,7 +95,11 @@ public final class BulkParser {
                     > ITEM_BYTES / 8) { // its values are copied into the operation, the response and the failure
                 memory.add(4L * actionLine.size(), "<bulk_items>");
             }
-            ActionLine parsed = ActionLine.parse(actionLine.toByteArray(), line, defaults, memory);
+            // The lines of logs have no ids, so most are equal. An update keeps the failure of its document.
+            if (parsed == null || parsed.type() == WriteOperation.Type.UPDATE || !actionLine.equals(parsedLine)) {
+                parsed = ActionLine.parse(actionLine.toByteArray(), line, defaults, memory);
+                parsedLine = actionLine;
+            }
             items.add(parsed.item(parsed.type() == WriteOperation.Type.DELETE ? ByteString.EMPTY : source()));
         }
         if (items.isEmpty()) {

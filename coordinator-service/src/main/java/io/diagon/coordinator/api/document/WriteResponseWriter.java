@@ -8,9 +8,24 @@ import io.diagon.protocol.common.Failure;
 import io.diagon.protocol.write.WriteResult;
 import java.util.Locale;
 import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.SerializableString;
+import tools.jackson.core.io.SerializedString;
 
 /** Writes the responses to single writes and to the items of a bulk. */
 final class WriteResponseWriter {
+    // Every item of a bulk has these names, so they are encoded once.
+    private static final SerializableString INDEX = new SerializedString("_index");
+    private static final SerializableString ID = new SerializedString("_id");
+    private static final SerializableString VERSION = new SerializedString("_version");
+    private static final SerializableString RESULT = new SerializedString("result");
+    private static final SerializableString SHARDS = new SerializedString("_shards");
+    private static final SerializableString TOTAL = new SerializedString("total");
+    private static final SerializableString SUCCESSFUL = new SerializedString("successful");
+    private static final SerializableString FAILED = new SerializedString("failed");
+    private static final SerializableString SEQ_NO = new SerializedString("_seq_no");
+    private static final SerializableString PRIMARY_TERM = new SerializedString("_primary_term");
+    private static final SerializableString STATUS = new SerializedString("status");
+
     private WriteResponseWriter() {}
 
     static int status(BulkItemResponse response) {
@@ -25,27 +40,27 @@ final class WriteResponseWriter {
 
     static void writeMembers(BulkItemResponse response, JsonGenerator json) {
         WriteResult result = response.result();
-        json.writeStringProperty("_index", response.index());
-        json.writeStringProperty("_id", response.id());
-        json.writeNumberProperty("_version", result.getVersion());
-        json.writeStringProperty("result", result.getOutcome().name().toLowerCase(Locale.ROOT));
+        json.writeName(INDEX).writeString(response.index());
+        json.writeName(ID).writeString(response.id());
+        json.writeName(VERSION).writeNumber(result.getVersion());
+        json.writeName(RESULT).writeString(result.getOutcome().name().toLowerCase(Locale.ROOT));
         if (response.forcedRefresh()) {
             json.writeBooleanProperty("forced_refresh", true);
         }
         boolean isNoop = result.getOutcome() == WriteResult.Outcome.NOOP;
-        json.writeObjectPropertyStart("_shards");
-        json.writeNumberProperty("total", isNoop ? 0 : response.totalCopies());
-        json.writeNumberProperty("successful", isNoop ? 0 : response.successfulCopies());
-        json.writeNumberProperty("failed", response.failedCopies());
+        json.writeName(SHARDS).writeStartObject();
+        json.writeName(TOTAL).writeNumber(isNoop ? 0 : response.totalCopies());
+        json.writeName(SUCCESSFUL).writeNumber(isNoop ? 0 : response.successfulCopies());
+        json.writeName(FAILED).writeNumber(response.failedCopies());
         json.writeEndObject();
         if (result.getSeqNo() >= 0) {
-            json.writeNumberProperty("_seq_no", result.getSeqNo());
-            json.writeNumberProperty("_primary_term", result.getPrimaryTerm());
+            json.writeName(SEQ_NO).writeNumber(result.getSeqNo());
+            json.writeName(PRIMARY_TERM).writeNumber(result.getPrimaryTerm());
         }
         if (!result.getSource().isEmpty()) {
             json.writeObjectPropertyStart("get");
-            json.writeNumberProperty("_seq_no", result.getSeqNo());
-            json.writeNumberProperty("_primary_term", result.getPrimaryTerm());
+            json.writeName(SEQ_NO).writeNumber(result.getSeqNo());
+            json.writeName(PRIMARY_TERM).writeNumber(result.getPrimaryTerm());
             json.writeBooleanProperty("found", true);
             json.writeName("_source");
             SourceParameters.write(
@@ -60,17 +75,17 @@ final class WriteResponseWriter {
         json.writeObjectPropertyStart(response.item().action());
         if (response.hasFailed()) {
             Failure failure = response.result().getFailure();
-            json.writeStringProperty("_index", response.index());
+            json.writeName(INDEX).writeString(response.index());
             if (response.id().isEmpty()) {
                 json.writeNullProperty("_id");
             } else {
-                json.writeStringProperty("_id", response.id());
+                json.writeName(ID).writeString(response.id());
             }
-            json.writeNumberProperty("status", status(response));
+            json.writeName(STATUS).writeNumber(status(response));
             JsonMembers.writeObject(json, "error", () -> RestErrors.writeFailure(failure, json));
         } else {
             writeMembers(response, json);
-            json.writeNumberProperty("status", status(response));
+            json.writeName(STATUS).writeNumber(status(response));
         }
         json.writeEndObject();
         json.writeEndObject();

@@ -161,26 +161,26 @@ final class BulkAttempt {
 
     /** Sends the items with one call for each node, and does not wait. The result has all items to retry so far. */
     PendingResult<List<RoutedItem>> send(List<RoutedItem> items, RefreshPolicy refresh) {
-        Map<ShardKey, ActiveCopies> copies = new HashMap<>();
+        Map<ShardKey, List<RoutedItem>> itemsByShard = new LinkedHashMap<>();
+        items.forEach(item -> itemsByShard
+                .computeIfAbsent(shardOf(item), _ -> new ArrayList<>())
+                .add(item));
         Map<Node, Map<ShardKey, List<RoutedItem>>> itemsByNode = new LinkedHashMap<>();
-        for (RoutedItem item : items) {
-            ShardKey shard = shardOf(item);
-            ActiveCopies active =
-                    copies.computeIfAbsent(shard, key -> ActiveCopies.of(state, item.index(), item.shard()));
+        itemsByShard.forEach((shard, own) -> {
+            IndexMetadata index = own.getFirst().index();
+            ActiveCopies active = ActiveCopies.of(state, index, shard.number());
             Node primary = active.primary();
+            SearchException failure = timeouts.get(primary);
             if (state.indexByUuid(shard.indexUuid()).isEmpty()) {
-                fail(item, SearchException.noSuchIndex(item.index().getName()));
-            } else if (primary == null || !active.areEnough(options.activeCopies(item.index()))) {
-                toRetry.add(item);
-            } else if (!timeouts.isEmpty() && timeouts.containsKey(primary)) {
-                fail(item, timeouts.get(primary));
+                own.forEach(item -> fail(item, SearchException.noSuchIndex(index.getName())));
+            } else if (primary == null || !active.areEnough(options.activeCopies(index))) {
+                toRetry.addAll(own);
+            } else if (failure != null) {
+                own.forEach(item -> fail(item, failure));
             } else {
-                itemsByNode
-                        .computeIfAbsent(primary, node -> new LinkedHashMap<>())
-                        .computeIfAbsent(shard, key -> new ArrayList<>())
-                        .add(item);
+                itemsByNode.computeIfAbsent(primary, _ -> new LinkedHashMap<>()).put(shard, own);
             }
-        }
+        });
         Map<Node, NodeBulkRequest> requests = new LinkedHashMap<>();
         itemsByNode.forEach((node, byShard) -> requests.put(node, request(byShard, refresh)));
         return client.bulk(requests, ANSWER_TIME).then(outcomes -> {
