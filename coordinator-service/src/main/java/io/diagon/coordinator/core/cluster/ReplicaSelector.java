@@ -25,6 +25,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Predicate;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  * not shut down, then those on the least loaded nodes ({@link NodeLoad}).
  */
 public final class ReplicaSelector {
+    private static final int MAX_SCANNED_COPIES = 32;
+
     private final NodeLoad load;
     private final Predicate<Node> isLocal;
     private final AtomicInteger rotation = new AtomicInteger();
@@ -63,6 +66,8 @@ public final class ReplicaSelector {
         private final Map<String, Integer> callsByNode = new HashMap<>();
         private final Map<ShardKey, List<Node>> copiesByShard = new HashMap<>();
 
+        private final Map<String, Map<Integer, List<ShardRouting>>> routingByIndex = new HashMap<>();
+
         private Selection(ClusterState state, Preference preference, boolean isSearch) {
             this.isSearch = isSearch;
             this.state = state;
@@ -92,11 +97,22 @@ public final class ReplicaSelector {
                     .orElse(null);
         }
 
+        /** Has the copies of the shard, and perhaps others. A scan for each of 1,000 shards would take milliseconds. */
+        private List<ShardRouting> routingWith(String indexUuid, int shard) {
+            List<ShardRouting> all = state.shards(indexUuid);
+            return all.size() <= MAX_SCANNED_COPIES || copiesByShard.isEmpty()
+                    ? all
+                    : routingByIndex
+                            .computeIfAbsent(
+                                    indexUuid, _ -> all.stream().collect(Collectors.groupingBy(ShardRouting::getShard)))
+                            .getOrDefault(shard, List.of());
+        }
+
         private List<Node> orderedCopies(String indexUuid, int shard) {
             List<Candidate> candidates = new ArrayList<>(2);
             List<ShardRouting> copies = new ArrayList<>(2);
             boolean hasSearchReplicas = false;
-            for (ShardRouting copy : state.shards(indexUuid)) {
+            for (ShardRouting copy : routingWith(indexUuid, shard)) {
                 if (copy.getShard() == shard) {
                     copies.add(copy);
                     hasSearchReplicas |= copy.getSearchOnly();

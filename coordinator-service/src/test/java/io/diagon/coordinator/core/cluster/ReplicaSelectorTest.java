@@ -62,6 +62,15 @@ class ReplicaSelectorTest {
     }
 
     @Test
+    void findsTheCopiesOfEachShardOfALargeIndex() {
+        var selection = selector.selection(state(40, "a", "b", "c"), Preference.parse("_primary"));
+        assertThat(List.of(0, 1, 2, 40))
+                .flatMap(shard -> selection.copies(INDEX, shard))
+                .map(Node::getId)
+                .containsExactly("a", "b", "c");
+    }
+
+    @Test
     void ordersBusyNodeLast() {
         for (int i = 0; i < 10; i++) {
             load.recordSent("b");
