@@ -15,7 +15,12 @@ public final class HeapArrays {
     /** The heap of a byte array, with its header. From half a G1 region on, it rounds up to whole regions. */
     public static long bytes(long length) {
         long bytes = length + HEADER_BYTES;
-        return bytes < REGION_BYTES / 2 ? bytes : (bytes + REGION_BYTES - 1) / REGION_BYTES * REGION_BYTES;
+        return isHumongous(length) ? Math.ceilDiv(bytes, REGION_BYTES) * REGION_BYTES : bytes;
+    }
+
+    /** Whether an array of this length takes whole regions, so that its parts would take less heap. */
+    public static boolean isHumongous(long length) {
+        return length + HEADER_BYTES >= REGION_BYTES / 2;
     }
 
     /**

@@ -172,6 +172,17 @@ class SearchOptionsTest extends SharedClusterTest {
                         search,
                         "{\"query\": {\"bool\": {\"must_not\": {\"range\": {\"at\": {\"gte\": \"2017-01-01\"}}}}}}"))
                 .isEqualTo(shards(0, 1));
+
+        String queries = "/dated-2017/_stats/search?filter_path=_all.total.search.query_total";
+        String before = send("GET", queries, "");
+        String recent = "{\"query\": {\"range\": {\"at\": {\"gte\": \"2018-01-01\"}}}}";
+        assertThat(send("POST", search, recent)).isEqualTo(shards(2, 1));
+        assertThat(send("GET", queries, "")).as("a skipped shard runs no query").isEqualTo(before);
+        send("PUT", "/dated-2017/_doc/late?refresh=true", "{\"at\": [\"2010-01-01\", \"2020-01-01\"]}");
+        assertThat(send("POST", search, recent)).isEqualTo(shards(1, 2));
+        assertThat(send("POST", search, """
+                {"query": {"bool": {"filter": [{"range": {"at": {"gt": "2019-01-01"}}},
+                  {"range": {"at": {"lt": "2011-01-01"}}}]}}}""")).isEqualTo(shards(2, 1));
     }
 
     private static String shards(int skipped, int hits) {

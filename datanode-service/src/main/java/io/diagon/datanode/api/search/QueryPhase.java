@@ -153,7 +153,8 @@ public final class QueryPhase {
                                 .toList());
         NodeReduce reduce = new NodeReduce(request, memory, shared::hasEnded);
         return CompletableFuture.allOf(results).thenCompose(all -> {
-            NodeResponse.Builder response = NodeResponse.newBuilder().setQueueSize(pool.queued());
+            NodeResponse.Builder response =
+                    NodeResponse.newBuilder().setQueueSize(pool.queued()).setIsCombined(request.hasHitWindow());
             queries.forEach(query -> response.addResults(query.finish()));
             return reduce.start(response.build(), pool);
         });

@@ -27,6 +27,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
@@ -103,7 +104,10 @@ public final class ShardFanOut<R> {
     private final @Nullable Hedging hedging;
     private final @Nullable TrackedRequest tracked;
     private final @Nullable RequestMemory memory;
-    private final ResponseQueue<InFlightCall, NodeResponse> responses = new ResponseQueue<>(ShardFanOut::needsThread);
+    private final ResponseQueue<InFlightCall, NodeResponse> responses = new ResponseQueue<>(this::needsThread);
+    /** Of all responses. Many small ones take too long for an event loop, too. */
+    private final AtomicLong receivedBytes = new AtomicLong();
+
     private final Map<Integer, R> results = new TreeMap<>();
     private final Map<Integer, ShardFailure> failures = new TreeMap<>();
     /** Shards without a result that have not failed for good, by ordinal. */
@@ -153,7 +157,8 @@ public final class ShardFanOut<R> {
     /**
      * Whether a response takes too long to process on an event loop, or has failed shards, which have to be retried.
      */
-    private static boolean needsThread(NodeResponse response) {
+    private boolean needsThread(NodeResponse response) {
+        receivedBytes.addAndGet(response.getSerializedSize());
         for (ShardResult result : response.getResultsList()) {
             if (result.hasFailure()) {
                 return true;
@@ -208,7 +213,7 @@ public final class ShardFanOut<R> {
 
     /** Processes the responses if all calls have succeeded. Returns whether every shard has a result. */
     private boolean receiveAll() {
-        if (responses.allSucceeded()) {
+        if (responses.allSucceeded() && EventLoops.isShortWork(receivedBytes.get())) {
             for (ResponseQueue.Completion<InFlightCall, NodeResponse> each = responses.poll();
                     each != null;
                     each = responses.poll()) {

@@ -6,6 +6,7 @@ import io.diagon.protocol.search.SearchBody;
 import io.diagon.protocol.search.ShardSearchRequest;
 import io.diagon.protocol.search.TermStatistics;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -27,6 +28,17 @@ public record SearchPlan(
     /** The number of shards, including those that are skipped. */
     public int totalShards() {
         return shards.size() + skipped;
+    }
+
+    /** Then each shard has a response of its own, whose documents need no copies. */
+    public boolean hasOneShardPerNode() {
+        Set<String> nodes = new HashSet<>();
+        for (PlannedShard shard : shards) {
+            if (shard.copies().isEmpty() || !nodes.add(shard.copies().getFirst().getId())) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Asks the same shards something else, within the same read restrictions and aliases. */

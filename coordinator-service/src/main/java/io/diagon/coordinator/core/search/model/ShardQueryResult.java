@@ -38,9 +38,9 @@ public record ShardQueryResult(
      * Leaves the aggregations, the sort keys and the documents encoded. Some are not on the page, and most others are
      * written without being decoded.
      *
-     * @param isOnlyShard whether the result may keep the bytes of the whole response, and so needs no copies
+     * @param keepsBytes whether the result may keep the bytes of the whole response, and so needs no copies
      */
-    public static ShardQueryResult decode(PlannedShard shard, Node node, ShardResult result, boolean isOnlyShard)
+    public static ShardQueryResult decode(PlannedShard shard, Node node, ShardResult result, boolean keepsBytes)
             throws IOException {
         ShardSearchResponse.Builder response = ShardSearchResponse.newBuilder();
         List<ByteString> sortKeys = new ArrayList<>();
@@ -50,13 +50,13 @@ public record ShardQueryResult(
         EncodedFields.split(result.getResponse(), response, (field, value) -> {
             switch (field) {
                 case ShardSearchResponse.TOP_HITS_FIELD_NUMBER ->
-                    response.setTopHits(readHits(isOnlyShard ? value : EncodedFields.copy(value), sortKeys));
+                    response.setTopHits(readHits(keepsBytes ? value : EncodedFields.copy(value), sortKeys));
                 case ShardSearchResponse.FETCHED_FIELD_NUMBER -> {
-                    response.setFetched(EncodedDocument.readAll(value, !isOnlyShard, documents));
+                    response.setFetched(EncodedDocument.readAll(value, !keepsBytes, documents));
                     documentBytes[0] = value.size();
                 }
                 case ShardSearchResponse.AGGREGATIONS_FIELD_NUMBER ->
-                    aggregations.add(isOnlyShard ? value : EncodedFields.copy(value));
+                    aggregations.add(keepsBytes ? value : EncodedFields.copy(value));
                 default -> {
                     return false;
                 }

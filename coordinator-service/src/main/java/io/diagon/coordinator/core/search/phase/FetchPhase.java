@@ -76,9 +76,10 @@ final class FetchPhase {
             return shard.withCopies(List.of(found.node()), false);
         }
 
-        ShardFetch add(ByteString response, RequestMemory memory) throws IOException {
+        ShardFetch add(ByteString response, boolean isAlone, RequestMemory memory) throws IOException {
             List<EncodedDocument> documents = new ArrayList<>();
-            ShardFetchResponse rest = EncodedDocument.readAll(response, true, documents);
+            ShardFetchResponse rest =
+                    EncodedDocument.readAll(response, !isAlone || HeapArrays.isHumongous(response.size()), documents);
             if (rest.hasProfile()) {
                 profiles.add(rest.getProfile());
             }
@@ -138,13 +139,14 @@ final class FetchPhase {
         List<ByteString> specs = plan.requests().stream()
                 .map(each -> plan.request().fetchSpec(each).toByteString())
                 .toList();
+        boolean isAlone = plan.hasOneShardPerNode();
         ShardFanOut<ShardFetch> fanOut = new ShardFanOut<>(
                 group -> plan.request()
                         .cancellation()
                         .add(client.fetch(
                                 group.node(), request(group, specs.get(group.variant())), canSearchWithout(group))),
                 (shard, node, result) -> get(shard.ordinal())
-                        .add(result.getResponse(), plan.request().memory()),
+                        .add(result.getResponse(), isAlone, plan.request().memory()),
                 shard -> shard.withCopies(List.of(), false),
                 null,
                 tracked,

@@ -32,6 +32,9 @@ public final class QueryPhase {
     /** Every call carries this much of the body for the slow log. More would cost each search with a vector. */
     private static final int LOGGED_SOURCE_BYTES = 4096;
 
+    /** Fewer shards of a node mostly search at the same time, so they learn nothing from each other's hits. */
+    private static final int MIN_BOUNDED_SHARDS = 8;
+
     private final NodeClient client;
     private final SearchPlanner planner;
     private final Hedging hedging;
@@ -77,25 +80,28 @@ public final class QueryPhase {
         long shape =
                 requests.isEmpty() ? 0 : RequestShape.hash(ShardSearchRequest.getDescriptor(), requests.getFirst());
         BatchedReduce aggregations = new BatchedReduce(plan);
+        // Merged aggregations must not stay in memory with the hits.
+        boolean keepsBytes = plan.shards().size() == 1
+                || (plan.body().getShard().getAggregationsCount() == 0 && plan.hasOneShardPerNode());
         ShardFanOut<ShardQueryResult> fanOut = new ShardFanOut<>(
                 group -> {
-                    NodeQueryRequest request = request(plan, group, requests, deadline)
+                    NodeQueryRequest.Builder request = request(plan, group, requests, deadline)
                             .setShape(shape)
                             .setMayCombine(
                                     aggregations.onCall(group) && client.featureLevel() >= FeatureLevels.VERSION_1_1)
-                            .setIsAlone(client.isIdle(group.node()))
-                            .build();
-                    NodeCall<NodeResponse> call = client.query(group.node(), request, group.hasOtherCopies());
+                            .setIsAlone(client.isIdle(group.node()));
+                    addHitWindow(plan.requests().get(group.variant()), request);
+                    NodeCall<NodeResponse> call = client.query(group.node(), request.build(), group.hasOtherCopies());
                     var _ = call.response().thenAccept(response -> onArrival.accept(group, response));
                     return plan.request().cancellation().add(call);
                 },
                 (shard, node, result) -> {
                     plan.request().cancellation().cost().add(result);
-                    boolean isOnlyShard = plan.shards().size() == 1;
-                    ShardQueryResult decoded = ShardQueryResult.decode(shard, node, result, isOnlyShard);
+
+                    ShardQueryResult decoded = ShardQueryResult.decode(shard, node, result, keepsBytes);
                     if (decoded.hasLargeDocuments()) {
                         int bytes = decoded.documentBytes();
-                        plan.request().memory().add(isOnlyShard ? HeapArrays.bytes(bytes) : bytes, "<documents>");
+                        plan.request().memory().add(keepsBytes ? HeapArrays.bytes(bytes) : bytes, "<documents>");
                     }
                     return aggregations.take(decoded);
                 },
@@ -112,6 +118,21 @@ public final class QueryPhase {
             }
             return new Results(results, done.failures(), timedOut, aggregations);
         });
+    }
+
+    /** Collapsed hits do not add up, because shards share their groups. */
+    private static void addHitWindow(ShardSearchRequest search, NodeQueryRequest.Builder request) {
+        if (request.getMayCombine()
+                && request.getTargetsCount() >= MIN_BOUNDED_SHARDS
+                && search.getSize() > 0
+                && search.getSortCount() > 0
+                && search.getSort(0).hasField()
+                && search.getCollapseField().isEmpty()) {
+            request.setRequestCache(false)
+                    .getHitWindowBuilder()
+                    .setSize(search.getSize())
+                    .setDescending(search.getSort(0).getDescending());
+        }
     }
 
     private static NodeQueryRequest.Builder request(

@@ -203,6 +203,10 @@ public final class SearchPlanner {
         int hybridDepth = HybridReducer.depth(body);
         if (hybridDepth > 0) { // no shard knows which of its hits are on the page
             shard.setHybridDepth(hybridDepth).setSkip(0);
+        } else if (shards > 1 && window >= shards && hasReaders(planned) && takeTurns(body)) {
+            int share = Math.ceilDiv(window, shards);
+            int spare = query.hasMatchAll() ? 0 : Math.min((int) deviation(window, shards), share / 4);
+            shard.setFetch(search.fetchSpec(shard)).setFetchTo(share + spare);
         } else if (shards > 1) {
             fetchWithQuery(search, shards, shard);
         } else if (size > 0 && (size <= MAX_INLINE_FETCH || hasReaders(planned))) {
@@ -230,7 +234,7 @@ public final class SearchPlanner {
         int from = 0;
         int to = window;
         if (window > limit && search.targets().size() == 1) {
-            double deviation = 3 * Math.sqrt((double) window * (shards - 1)) / shards;
+            double deviation = deviation(window, shards);
             from = (int) Math.max(0, (double) search.body().getFrom() / shards - deviation);
             to = (int) Math.min(window, Math.ceil((double) window / shards + deviation));
         }
@@ -238,6 +242,18 @@ public final class SearchPlanner {
         if (window > 0 && to - from <= limit && !spec.hasHighlight() && spec.getInnerHitsCount() == 0) {
             shard.setFetch(search.fetchSpec(shard)).setFetchFrom(from).setFetchTo(to);
         }
+    }
+
+    /** Three standard deviations of the hits that one shard has among the first ones. */
+    private static double deviation(int window, int shards) {
+        return 3 * Math.sqrt((double) window * (shards - 1)) / shards;
+    }
+
+    /** In an export by {@code _doc}, the shards have equal shares of a page, until one of them ends. */
+    private static boolean takeTurns(SearchBody body) {
+        return body.getFrom() == 0
+                && body.getShard().getSortCount() > 0
+                && body.getShard().getSort(0).getDoc();
     }
 
     /**
