@@ -254,8 +254,8 @@ void search(const Snapshot& snapshot, std::string_view bytes, uint32_t ordinal, 
     fetched = run_fetch(snapshot, context, request.fetch(), docs);
     // The fetch phase gets the documents that did not fit. With fetch_to, many shards answer, and most of their hits
     // are not on the page. So they return no large documents, unless the shards take turns, as in an export.
-    const bool is_by_doc = !request.sort().empty() && request.sort(0).doc();
-    if (request.fetch_to() > 0 && !is_by_doc && fetched.count < docs.size())
+    const bool takes_turns = request.fetch_to() < request.size() && !request.sort().empty() && request.sort(0).doc();
+    if (request.fetch_to() > 0 && !takes_turns && fetched.count < docs.size())
       fetched = {};
     else
       append_field_head(v1::ShardSearchResponse::kFetchedFieldNumber, fetched.bytes.size(), head);

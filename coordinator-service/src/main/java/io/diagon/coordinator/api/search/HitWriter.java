@@ -90,7 +90,6 @@ final class HitWriter {
     }
 
     void write(SearchHit hit) {
-
         write(
                 hit.document(),
                 hit.shardResult().shard().id().getIndexName(),

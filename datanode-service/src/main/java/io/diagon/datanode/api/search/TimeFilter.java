@@ -51,6 +51,9 @@ final class TimeFilter {
         List<Query> filters = search.getQuery().getBool().getFilterList();
         int covering = 0;
         for (Query filter : filters) {
+            if (filter.hasMatchNone()) {
+                return ByteString.EMPTY;
+            }
             for (TimeRange range : ranges) {
                 String name = range.getField();
                 FieldMapping field = name.equals(filter.getRange().getField()) ? indexed(mapping, name) : null;
@@ -65,7 +68,7 @@ final class TimeFilter {
                 covering += wanted.getMin() <= range.getMin() && wanted.getMax() >= range.getMax() ? 1 : 0;
             }
         }
-        return covering == filters.size() ? HAS_MATCH : null;
+        return covering > 0 && covering == filters.size() ? HAS_MATCH : null;
     }
 
     private static @Nullable FieldMapping indexed(IndexMapping mapping, String name) {

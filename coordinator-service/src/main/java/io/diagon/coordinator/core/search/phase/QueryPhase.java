@@ -97,7 +97,6 @@ public final class QueryPhase {
                 },
                 (shard, node, result) -> {
                     plan.request().cancellation().cost().add(result);
-
                     ShardQueryResult decoded = ShardQueryResult.decode(shard, node, result, keepsBytes);
                     if (decoded.hasLargeDocuments()) {
                         int bytes = decoded.documentBytes();

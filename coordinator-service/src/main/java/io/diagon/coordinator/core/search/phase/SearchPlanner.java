@@ -51,6 +51,9 @@ public final class SearchPlanner {
     /** The same for documents without {@code _source}, which cost much less to read. */
     private static final int MAX_INLINE_FETCH_WITHOUT_SOURCE = 300;
 
+    /** Each sends up to 2 MB of documents at once. Only the fetch phase has portions for a whole node. */
+    private static final int MAX_INLINE_EXPORT_SHARDS = 8;
+
     private static final int MAX_SOURCE_FILTER_BYTES = 2000;
 
     private final ReplicaSelector selector;
@@ -203,7 +206,10 @@ public final class SearchPlanner {
         int hybridDepth = HybridReducer.depth(body);
         if (hybridDepth > 0) { // no shard knows which of its hits are on the page
             shard.setHybridDepth(hybridDepth).setSkip(0);
-        } else if (shards > 1 && window >= shards && hasReaders(planned) && takeTurns(body)) {
+        } else if (shards > 1
+                && shards <= Math.min(window, MAX_INLINE_EXPORT_SHARDS)
+                && hasReaders(planned)
+                && takeTurns(body)) {
             int share = Math.ceilDiv(window, shards);
             int spare = query.hasMatchAll() ? 0 : Math.min((int) deviation(window, shards), share / 4);
             shard.setFetch(search.fetchSpec(shard)).setFetchTo(share + spare);
@@ -238,10 +244,14 @@ public final class SearchPlanner {
             from = (int) Math.max(0, (double) search.body().getFrom() / shards - deviation);
             to = (int) Math.min(window, Math.ceil((double) window / shards + deviation));
         }
-        // Highlights and inner hits cost too much for hits that are not on the page.
-        if (window > 0 && to - from <= limit && !spec.hasHighlight() && spec.getInnerHitsCount() == 0) {
+        if (window > 0 && to - from <= limit && !isCostly(spec)) {
             shard.setFetch(search.fetchSpec(shard)).setFetchFrom(from).setFetchTo(to);
         }
+    }
+
+    /** Highlights and inner hits cost too much for hits that are not on the page. */
+    private static boolean isCostly(FetchSpec spec) {
+        return spec.hasHighlight() || spec.getInnerHitsCount() > 0;
     }
 
     /** Three standard deviations of the hits that one shard has among the first ones. */
@@ -252,6 +262,7 @@ public final class SearchPlanner {
     /** In an export by {@code _doc}, the shards have equal shares of a page, until one of them ends. */
     private static boolean takeTurns(SearchBody body) {
         return body.getFrom() == 0
+                && !isCostly(body.getFetch())
                 && body.getShard().getSortCount() > 0
                 && body.getShard().getSort(0).getDoc();
     }
