@@ -291,6 +291,10 @@ data:
           tls: true
         transport:
           directory: /etc/diagon-secrets/transport
+      sql:
+        spill:
+          directory: /var/lib/diagon-spill
+          limit: 10GB
     management:
       server:
         port: 9201
@@ -804,7 +808,7 @@ spec:
         app.kubernetes.io/name: diagon
         app.kubernetes.io/part-of: diagon
       annotations:
-        checksum/config: 4bd930c1153cb6a958055929fe6f1344c03801fdb26d5693a19fff558780a6c1
+        checksum/config: 22710854df1d47b7e9cd17b2b992752f13a57529ccecd2783cf019c1a29ccc0f
         kubectl.kubernetes.io/default-container: coordinator
     spec:
       serviceAccountName: diagon-coordinator
@@ -909,6 +913,8 @@ spec:
               readOnly: true
             - name: tmp
               mountPath: /tmp
+            - name: spill
+              mountPath: /var/lib/diagon-spill
             - name: secret-admin
               mountPath: /etc/diagon-secrets/admin
               readOnly: true
@@ -922,6 +928,9 @@ spec:
         - name: tmp
           emptyDir:
             sizeLimit: 512Mi
+        - name: spill
+          emptyDir:
+            sizeLimit: 11Gi
         - name: secret-admin
           secret:
             items:

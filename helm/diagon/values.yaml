@@ -217,6 +217,8 @@ coordinator:
     metrics: []
     # -- Scaling behavior
     behavior: {}
+  # -- Disk space for the joins, sorts and groups of SQL and PPL, in an emptyDir. A query that needs more gets status 429. Request enough `ephemeral-storage` in `resources`
+  spillSize: 10GB
   # -- Seconds that a coordinator keeps serving after its pod is terminated, until load balancers no longer use it
   drainSeconds: 10
   # -- Seconds until SIGKILL. Must be longer than `drainSeconds` plus the longest request

@@ -39,6 +39,9 @@ Arguments: dict root, key (master, coordinator, dataNode), values (of a group, o
 {{- if $root.Values.snapshots.enabled -}}
 {{- $_ := set $diagon "snapshots" (include "diagon.snapshots.config" $root | fromYaml) -}}
 {{- end -}}
+{{- with $root.Values.coordinator.spillSize -}}
+{{- $_ := set $diagon "sql" (dict "spill" (dict "directory" "/var/lib/diagon-spill" "limit" .)) -}}
+{{- end -}}
 {{- /* Also without security, so that metrics always have a NetworkPolicy rule of their own. */ -}}
 {{- $_ := set $config "management" (dict "server" (dict "port" 9201)) -}}
 {{- /* Requests that run after drainSeconds have the rest of the grace period. */ -}}

@@ -87,6 +87,10 @@ spec:
           readOnly: true
         - name: tmp
           mountPath: /tmp
+        {{- if .role.spillSize }}
+        - name: spill
+          mountPath: /var/lib/diagon-spill
+        {{- end }}
         {{- range $name, $_ := $secrets }}
         - name: secret-{{ $name }}
           mountPath: /etc/diagon-secrets/{{ $name }}
@@ -109,6 +113,12 @@ spec:
     - name: tmp
       emptyDir:
         sizeLimit: {{ .role.tmpSizeLimit }}
+    {{- with .role.spillSize }}
+    {{- /* Above the coordinator's own limit, so that a query fails before the pod is evicted. */}}
+    - name: spill
+      emptyDir:
+        sizeLimit: {{ trimSuffix "GB" . | add1 }}Gi
+    {{- end }}
     {{- range $name, $secret := $secrets }}
     - name: secret-{{ $name }}
       secret:

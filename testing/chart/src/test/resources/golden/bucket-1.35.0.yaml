@@ -395,6 +395,10 @@ data:
         name: remote-store
         policy: '{"creation":{"schedule":{"cron":{"expression":"0 * * * *","timezone":"UTC"}}},"deletion":{"condition":{"max_age":"14d","min_count":24}},"enabled":true,"snapshot_config":{"expand_wildcards":"all","include_security":true,"repository":"remote-store"}}'
         repository: '{"settings":{"base_path":"books","bucket":"indices","endpoint":"https://s3.example.com","path_style_access":true},"type":"s3"}'
+      sql:
+        spill:
+          directory: /var/lib/diagon-spill
+          limit: 10GB
     management:
       server:
         port: 9201
@@ -1194,7 +1198,7 @@ spec:
         app.kubernetes.io/name: diagon
         app.kubernetes.io/part-of: diagon
       annotations:
-        checksum/config: e69c4ce37ff2396cc938fe8eb2d761310dd2fa7e778a50f09bf0659c90312eea
+        checksum/config: 2e06c51cef966750a82fb93464b1c6b430e292e928666026ace1612ab530ad7a
         kubectl.kubernetes.io/default-container: coordinator
     spec:
       serviceAccountName: search-diagon-coordinator
@@ -1299,6 +1303,8 @@ spec:
               readOnly: true
             - name: tmp
               mountPath: /tmp
+            - name: spill
+              mountPath: /var/lib/diagon-spill
             - name: secret-admin
               mountPath: /etc/diagon-secrets/admin
               readOnly: true
@@ -1312,6 +1318,9 @@ spec:
         - name: tmp
           emptyDir:
             sizeLimit: 512Mi
+        - name: spill
+          emptyDir:
+            sizeLimit: 11Gi
         - name: secret-admin
           secret:
             items:

@@ -488,6 +488,10 @@ data:
         name: backup
         policy: '{"creation":{"schedule":{"cron":{"expression":"0 * * * *","timezone":"UTC"}}},"deletion":{"condition":{"max_age":"14d","min_count":24}},"enabled":true,"snapshot_config":{"expand_wildcards":"all","include_security":true,"indices":"logs-*","repository":"backup"}}'
         repository: '{"settings":{"bucket":"backups","endpoint":"https://s3.example.com","path_style_access":true},"type":"s3"}'
+      sql:
+        spill:
+          directory: /var/lib/diagon-spill
+          limit: 10GB
     logging:
       structured:
         format:
@@ -1476,7 +1480,7 @@ spec:
         team: search
         tier: search
       annotations:
-        checksum/config: ad09947fa269b920e062c9ef690e9413348f74184ed950805546121d4b7d9c8a
+        checksum/config: 37702f4e28eb3e15176c420adf6702a06af54dd6e2b20c650bcb21d586123c81
         kubectl.kubernetes.io/default-container: coordinator
         linkerd.io/inject: disabled
         prometheus.io/path: /actuator/prometheus
@@ -1604,6 +1608,8 @@ spec:
               readOnly: true
             - name: tmp
               mountPath: /tmp
+            - name: spill
+              mountPath: /var/lib/diagon-spill
             - name: secret-admin
               mountPath: /etc/diagon-secrets/admin
               readOnly: true
@@ -1619,6 +1625,9 @@ spec:
         - name: tmp
           emptyDir:
             sizeLimit: 1Gi
+        - name: spill
+          emptyDir:
+            sizeLimit: 11Gi
         - name: secret-admin
           secret:
             items:

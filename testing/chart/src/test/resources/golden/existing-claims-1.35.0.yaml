@@ -285,6 +285,10 @@ data:
         name: backup
         policy: '{"creation":{"schedule":{"cron":{"expression":"0 * * * *","timezone":"UTC"}}},"deletion":{"condition":{"max_age":"14d","min_count":24}},"enabled":true,"snapshot_config":{"expand_wildcards":"all","include_security":true,"repository":"backup"}}'
         repository: '{"settings":{"location":"."},"type":"fs"}'
+      sql:
+        spill:
+          directory: /var/lib/diagon-spill
+          limit: 10GB
     management:
       server:
         port: 9201
@@ -855,7 +859,7 @@ spec:
         app.kubernetes.io/name: diagon
         app.kubernetes.io/part-of: diagon
       annotations:
-        checksum/config: 8c0afb85ed6ea2549787d07e11bb835e13ed311fba7d83041572bd3fdec01490
+        checksum/config: 3be3125f12f1d156189881ce6f6bc362addc034fd03305474c4126d70076308e
         kubectl.kubernetes.io/default-container: coordinator
     spec:
       serviceAccountName: search-diagon-coordinator
@@ -960,6 +964,8 @@ spec:
               readOnly: true
             - name: tmp
               mountPath: /tmp
+            - name: spill
+              mountPath: /var/lib/diagon-spill
             - name: secret-admin
               mountPath: /etc/diagon-secrets/admin
               readOnly: true
@@ -976,6 +982,9 @@ spec:
         - name: tmp
           emptyDir:
             sizeLimit: 512Mi
+        - name: spill
+          emptyDir:
+            sizeLimit: 11Gi
         - name: secret-admin
           secret:
             items:

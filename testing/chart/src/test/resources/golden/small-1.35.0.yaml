@@ -254,6 +254,10 @@ data:
           tls: true
         transport:
           directory: /etc/diagon-secrets/transport
+      sql:
+        spill:
+          directory: /var/lib/diagon-spill
+          limit: 10GB
     management:
       server:
         port: 9201
@@ -979,7 +983,7 @@ spec:
         app.kubernetes.io/name: diagon
         app.kubernetes.io/part-of: diagon
       annotations:
-        checksum/config: b95c7211a504326b1fa5886c1c094a03ec0ecf7be17160fa81de7a554450cfd0
+        checksum/config: 2b8dcaa7dc32c18aca114ee128a61c991ca6e68365b4f1a4c98eaa40ef18d3ec
         kubectl.kubernetes.io/default-container: coordinator
     spec:
       serviceAccountName: search-diagon-coordinator
@@ -1084,6 +1088,8 @@ spec:
               readOnly: true
             - name: tmp
               mountPath: /tmp
+            - name: spill
+              mountPath: /var/lib/diagon-spill
             - name: secret-admin
               mountPath: /etc/diagon-secrets/admin
               readOnly: true
@@ -1097,6 +1103,9 @@ spec:
         - name: tmp
           emptyDir:
             sizeLimit: 512Mi
+        - name: spill
+          emptyDir:
+            sizeLimit: 11Gi
         - name: secret-admin
           secret:
             items:

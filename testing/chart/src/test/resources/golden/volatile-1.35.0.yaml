@@ -64,6 +64,10 @@ data:
         name: ${POD_NAME}
       security:
         allow-insecure-network: true
+      sql:
+        spill:
+          directory: /var/lib/diagon-spill
+          limit: 10GB
     management:
       server:
         port: 9201
@@ -295,7 +299,7 @@ spec:
         app.kubernetes.io/name: diagon
         app.kubernetes.io/part-of: diagon
       annotations:
-        checksum/config: 28254c4d4c6ab3e4720827c5057118f1f3b4ab816c1742e18ad03861217efbd5
+        checksum/config: 2b458973cb4bad2c762c5bb11bf5000597bbc8af768f537cf3909db3a64bd68a
         kubectl.kubernetes.io/default-container: coordinator
     spec:
       serviceAccountName: shared
@@ -397,6 +401,8 @@ spec:
               readOnly: true
             - name: tmp
               mountPath: /tmp
+            - name: spill
+              mountPath: /var/lib/diagon-spill
       volumes:
         - name: config
           configMap:
@@ -404,6 +410,9 @@ spec:
         - name: tmp
           emptyDir:
             sizeLimit: 512Mi
+        - name: spill
+          emptyDir:
+            sizeLimit: 11Gi
 ---
 # Source: diagon/templates/data-nodes.yaml
 apiVersion: apps/v1

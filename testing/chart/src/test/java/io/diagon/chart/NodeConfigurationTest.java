@@ -60,6 +60,17 @@ class NodeConfigurationTest {
     }
 
     @Test
+    void coordinatorsSpillToAVolumeAboveTheirLimit() {
+        Render render = Render.with(NEWEST, "coordinator: {spillSize: 3GB}");
+        String name = "search-diagon-coordinator";
+        assertThat(configuration(render, name, "diagon.sql.spill.limit")).isEqualTo("3GB");
+        assertThat(render.one("Deployment", name).pod().toString())
+                .contains(
+                        "{name=spill, mountPath=" + configuration(render, name, "diagon.sql.spill.directory") + "}",
+                        "{name=spill, emptyDir={sizeLimit=4Gi}}");
+    }
+
+    @Test
     void userConfigurationOverridesTheDefaults() {
         Render render = Render.with(
                 NEWEST,
