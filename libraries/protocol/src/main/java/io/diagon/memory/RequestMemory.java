@@ -15,6 +15,7 @@ public final class RequestMemory implements MemoryAccount, AutoCloseable {
     private final String user;
     private final CompletableFuture<Boolean> abandoned = new CompletableFuture<>();
     private long held;
+    private long released;
     private boolean closed;
 
     RequestMemory(RequestBreaker breaker, String user) {
@@ -47,6 +48,20 @@ public final class RequestMemory implements MemoryAccount, AutoCloseable {
         held += bytes;
     }
 
+    /** Returns bytes that {@link #add} has reserved. */
+    public synchronized void release(long bytes) {
+        if (!closed) {
+            breaker.release(user, bytes);
+            held -= bytes;
+            released += bytes;
+        }
+    }
+
+    /** The breaker that all requests of the node share. */
+    public RequestBreaker breaker() {
+        return breaker;
+    }
+
     /** Runs the action when the memory is released: the request was answered. */
     public synchronized void onClose(Runnable action) {
         if (closed) {
@@ -73,7 +88,7 @@ public final class RequestMemory implements MemoryAccount, AutoCloseable {
 
     /** How much was reserved in all, also after the release. */
     public synchronized long totalBytes() {
-        return withParts(RequestMemory::totalBytes);
+        return released + withParts(RequestMemory::totalBytes);
     }
 
     private long withParts(ToLongFunction<RequestMemory> bytes) {

@@ -23,6 +23,11 @@ public final class QuerySettings {
             "85%",
             HeapLimit::parse,
             "the heap of one query of SQL or PPL. `indices.breaker.request.limit` applies too");
+    public static final Setting<HeapLimit> SPILL_LIMIT = ALL.dynamic(
+            "plugins.query.spill_limit",
+            "100%",
+            HeapLimit::parse,
+            "the disk space of one query of SQL or PPL, as a size or a share of `diagon.sql.spill.limit`");
     public static final Setting<Integer> SLOW_SECONDS = ALL.dynamic(
             "plugins.sql.slowlog",
             "2",

@@ -12,6 +12,7 @@ import io.diagon.sql.plan.Relation;
 import io.diagon.sql.ppl.Pipelines;
 import io.diagon.sql.run.Cluster;
 import io.diagon.sql.run.Execution;
+import io.diagon.sql.run.HeapFallback;
 import io.diagon.sql.run.Operator;
 import io.diagon.sql.search.Highlights;
 import io.diagon.sql.search.Pushdown;
@@ -88,6 +89,9 @@ public record Sql(Request request, Cluster cluster) {
     }
 
     private static Map<String, Object> describe(Operator operator) {
+        if (operator instanceof HeapFallback fallback) {
+            return describe(fallback.input());
+        }
         Map<String, Object> node = new LinkedHashMap<>();
         node.put("name", operator.getClass().getSimpleName());
         node.put("description", new TreeMap<>(operator.describe()));

@@ -159,7 +159,10 @@ class PplTest extends SharedClusterTest {
 
     @Test
     void commandsThatKeepValuesCountTheirMemory() throws Exception {
-        send("PUT", "/_cluster/settings", "{\"transient\": {\"indices.breaker.request.limit\": \"5mb\"}}");
+        send(
+                "PUT",
+                "/_cluster/settings",
+                "{\"transient\": {\"indices.breaker.request.limit\": \"5mb\", \"plugins.query.spill_limit\": \"0b\"}}");
         try {
             for (String command : List.of(
                     "dedup n | stats count()",

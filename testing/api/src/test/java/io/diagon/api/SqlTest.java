@@ -181,6 +181,9 @@ class SqlTest extends SharedClusterTest {
         => [[18446744073709551615,true,true,null,null]]
         SELECT count(*) FROM odd WHERE ip < 'fe80::1%eth9' AND ip <> 'fe80::1%eth9' => [[2]]
         SELECT count(*) OVER (PARTITION BY split(if(floor = 1, 'a;b;c', 'a;b, c'), ';')) FROM teams => [[1],[1]]
+        WITH w (a, b) AS (SELECT 1, 2) SELECT c FROM (SELECT b FROM w) t (c) => [[2]]
+        SELECT age, id FROM staff LEFT JOIN teams ON (age = 30 AND id = 'a') OR (age = 40 AND id = 'c') ORDER BY 1 \
+        => [[null,null],[25,null],[30,"a"],[40,"c"]]
         SELECT * FROM bare => []
         SELECT count(*) FROM (SELECT DISTINCT * FROM bare UNION SELECT * FROM bare) t, teams WHERE floor = 0 => [[0]]
         SELECT * FROM bare a, bare b => []
@@ -218,6 +221,7 @@ class SqlTest extends SharedClusterTest {
         SELECT sum(item.n) OVER (PARTITION BY item.name) FROM carts => several partitions
         SELECT k, sum(n) FROM (SELECT item.name AS k, item.n AS n FROM carts UNION SELECT 'tea', 9) t GROUP BY k \
         => only UNION ALL
+        SELECT * FROM (SELECT 1, 2) t (a) => a name for each column
         SELECT 1e30 DIV 1 => out of range
         DELETE FROM staff => expected SELECT
         """)
@@ -323,7 +327,8 @@ class SqlTest extends SharedClusterTest {
         send(
                 "PUT",
                 "/_cluster/settings",
-                "{\"transient\": {\"plugins.query.size_limit\": 5, \"indices.breaker.request.limit\": \"20mb\"}}");
+                "{\"transient\": {\"plugins.query.size_limit\": 5, \"indices.breaker.request.limit\": \"20mb\","
+                        + " \"plugins.query.spill_limit\": \"0b\"}}");
         try {
             JsonNode cut = post(body("SELECT n FROM many"));
             assertThat(cut.path("datarows")).hasSize(5);

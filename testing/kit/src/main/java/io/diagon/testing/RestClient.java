@@ -149,4 +149,14 @@ public final class RestClient {
                 .isFalse();
         return answer;
     }
+
+    /** The sum of the series of one of the node's own metrics. */
+    public double metric(String name) {
+        return text("GET", "/actuator/prometheus", "")
+                .lines()
+                .filter(line -> line.startsWith(name + "{"))
+                .map(line -> Double.valueOf(line.substring(line.lastIndexOf(' '))))
+                .reduce(Double::sum)
+                .orElseThrow();
+    }
 }

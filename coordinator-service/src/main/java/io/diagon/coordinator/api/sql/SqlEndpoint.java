@@ -1,5 +1,6 @@
 package io.diagon.coordinator.api.sql;
 
+import io.diagon.sql.spill.SpillDirectory;
 import static io.diagon.error.SearchException.invalid;
 
 import com.google.protobuf.ByteString;
@@ -54,20 +55,22 @@ final class SqlEndpoint implements RestEndpoint {
     private final Searches searches;
     private final TaskRegistry tasks;
     private final SearchTasks timeouts;
-    private final QueryStats stats;
+    private final SpillDirectory spills;
+private final QueryStats stats;
 
     SqlEndpoint(
             ClusterStateWatcher watcher,
             Searches searches,
             TaskRegistry tasks,
             SearchTasks timeouts,
-            InstantSource clock,
+            SpillDirectory spills, InstantSource clock,
             CrossClusterSearches clusters) {
         this.clusters = clusters;
         this.watcher = watcher;
         this.searches = searches;
         this.tasks = tasks;
         this.timeouts = timeouts;
+this.spills = spills;
         this.stats = new QueryStats(
                 clock, () -> QuerySettings.STATS_SECONDS.in(watcher.current().settings()));
     }
@@ -173,7 +176,7 @@ final class SqlEndpoint implements RestEndpoint {
             if (language == Language.PPL && timeout.isPositive()) {
                 timeouts.cancelAfter(timeout, task.cancellation(), request.memory());
             }
-            try (UserCluster cluster = new UserCluster(searches, watcher.current(), request, task, clusters)) {
+            try (UserCluster cluster = new UserCluster(searches, watcher.current(), request, task, clusters, spills)) {
                 return cluster.run(() -> work.apply(new Sql(parsed, cluster)));
             } finally {
                 logIfSlow(parsed, Duration.ofNanos(System.nanoTime() - start), settings);

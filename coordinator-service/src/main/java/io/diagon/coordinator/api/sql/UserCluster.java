@@ -1,5 +1,7 @@
 package io.diagon.coordinator.api.sql;
 
+import io.diagon.sql.spill.SpillFile;
+import io.diagon.sql.spill.SpillDirectory;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.access.Action;
@@ -59,6 +61,7 @@ final class UserCluster implements Cluster, AutoCloseable {
     private final RestRequest request;
     private final Access access;
     private final Task task;
+private final SpillFile spillFile;
     private final RemoteTables remote;
 
     /** By index expression. A rollover does not change them. */
@@ -70,13 +73,15 @@ final class UserCluster implements Cluster, AutoCloseable {
     /** Of the last search. So a long scan holds only one page. */
     private RequestMemory pageMemory;
 
-    UserCluster(Searches searches, ClusterState state, RestRequest request, Task task, CrossClusterSearches clusters) {
+    UserCluster(Searches searches, ClusterState state, RestRequest request, Task task, CrossClusterSearches clusters, SpillDirectory spills) {
         this.clusters = clusters;
         this.searches = searches;
         this.state = state;
         this.request = request;
         this.access = request.access().to(Action.SEARCH);
         this.task = task;
+this.spillFile = new SpillFile(spills, request.memory().user(), setting(QuerySettings.SPILL_LIMIT).of(spills.limitBytes()));
+request.memory().onClose(spillFile::close);
         this.remote = new RemoteTables(
                 searches,
                 clusters,
@@ -235,7 +240,10 @@ final class UserCluster implements Cluster, AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public SpillFile spillFile() { return spillFile; }
+
+@Override
+public void close() {
         remote.close();
         pageMemory.close();
         readers.close();

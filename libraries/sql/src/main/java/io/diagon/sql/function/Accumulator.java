@@ -15,9 +15,13 @@ import org.jspecify.annotations.Nullable;
 /** The state of one aggregate for one group. Not thread-safe. */
 public final class Accumulator {
     /** The heap of an instance. */
-    public static final int BYTES = 80;
+    public static final int BYTES = 88;
 
     private static final int BYTES_OF_AN_ENTRY = 48;
+
+    /** These need all their distinct values at once, or in the order of the input. */
+    private static final Set<Aggregate> NEVER_DEFERRED =
+            Set.of(Aggregate.VALUES, Aggregate.TAKE, Aggregate.FIRST, Aggregate.LAST);
 
     private final Aggregate function;
     private final @Nullable Set<Object> distinct;
@@ -27,6 +31,7 @@ public final class Accumulator {
     private long paid;
 
     private long count;
+    private long sortedCount;
     private long wholeSum;
     /** The second argument: for {@code EARLIEST} and {@code LATEST}, that of the chosen row. */
     private Object parameter = 0L;
@@ -35,6 +40,18 @@ public final class Accumulator {
     private double first;
 
     private double second;
+
+    /** An account that takes the values of accumulators when the heap is short, and returns them before the results. */
+    public interface Overflow extends MemoryAccount {
+        /** Once true, it stays true. */
+        boolean isFull();
+
+        /** Calls {@link #addDistinct} once for each distinct value. */
+        void deferDistinct(Accumulator owner, Object value);
+
+        /** Later calls {@link #addSorted} for each value, in ascending order. */
+        void deferSorted(Accumulator owner, Object value);
+    }
 
     public Accumulator(Aggregate function, boolean isDistinct) {
         this.function = function;
@@ -73,12 +90,20 @@ public final class Accumulator {
     }
 
     private void addOne(Object value, MemoryAccount memory) {
-        if (distinct != null) {
-            if (!distinct.add(value)) {
-                return;
+        if (distinct == null) {
+            addDistinct(value, memory);
+        } else if (memory instanceof Overflow overflow && overflow.isFull() && !NEVER_DEFERRED.contains(function)) {
+            if (!distinct.contains(value)) {
+                overflow.deferDistinct(this, value);
             }
+        } else if (distinct.add(value)) {
             memory.add(BYTES_OF_AN_ENTRY + Values.bytes(value), "distinct values");
+            addDistinct(value, memory);
         }
+    }
+
+    /** Adds one value without a check for duplicates. */
+    public void addDistinct(Object value, MemoryAccount memory) {
         count++;
         switch (function) {
             case COUNT, EARLIEST, LATEST, VALUES, SINGLE_VALUE -> {}
@@ -94,7 +119,11 @@ public final class Accumulator {
             }
             case PERCENTILE, TAKE -> {
                 kept = kept == null ? new ArrayList<>() : kept;
-                if (function == Aggregate.PERCENTILE || count <= Values.toLong(parameter)) {
+                if (function == Aggregate.PERCENTILE && memory instanceof Overflow overflow && overflow.isFull()) {
+                    kept.add(value);
+                    kept.forEach(each -> overflow.deferSorted(this, each));
+                    kept.clear();
+                } else if (function == Aggregate.PERCENTILE || count <= Values.toLong(parameter)) {
                     memory.add(Long.BYTES + Values.bytes(value), "values of an aggregate");
                     kept.add(value);
                 }
@@ -104,6 +133,13 @@ public final class Accumulator {
                 first += deviation / count;
                 second += deviation * (Values.toDouble(value) - first);
             }
+        }
+    }
+
+    /** Takes the next value of a percentile from an {@link Overflow}. */
+    public void addSorted(Object value, MemoryAccount memory) {
+        if (sortedCount++ == rank()) {
+            choose(value, memory);
         }
     }
 
@@ -150,16 +186,20 @@ public final class Accumulator {
             case VAR_SAMP -> second / (count - 1);
             case STDDEV_POP -> Math.sqrt(second / count);
             case STDDEV_SAMP -> Math.sqrt(second / (count - 1));
-            case PERCENTILE -> percentile(Objects.requireNonNull(kept));
+            case PERCENTILE -> sortedCount > 0 ? chosen : percentile(Objects.requireNonNull(kept));
         };
     }
 
     private Object percentile(List<Object> values) {
+        values.sort(Values::compare);
+        return values.get((int) rank());
+    }
+
+    private long rank() {
         double percent = Values.toDouble(parameter);
         if (percent < 0 || percent > 100) {
             throw invalid("a percentile must be from 0 to 100 [" + percent + "]");
         }
-        values.sort(Values::compare);
-        return values.get(Math.min(values.size() - 1, (int) (percent / 100 * values.size())));
+        return Math.min(count - 1, (long) (percent / 100 * count));
     }
 }

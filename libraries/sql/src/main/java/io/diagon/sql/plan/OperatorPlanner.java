@@ -6,6 +6,7 @@ import io.diagon.sql.run.Expand;
 import io.diagon.sql.run.Filter;
 import io.diagon.sql.run.HashAggregate;
 import io.diagon.sql.run.HashJoin;
+import io.diagon.sql.run.HeapFallback;
 import io.diagon.sql.run.Limit;
 import io.diagon.sql.run.Operator;
 import io.diagon.sql.run.Project;
@@ -23,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.RelFieldCollation;
 import org.apache.calcite.rel.RelNode;
@@ -169,11 +171,13 @@ public record OperatorPlanner(Pushdown pushdown) {
     private Operator aggregate(LogicalAggregate aggregate) {
         List<Integer> keys = aggregate.getGroupSet().asList();
         List<AggregateCall> calls = aggregate.getAggCallList();
+        Supplier<Operator> spilling = () -> new HashAggregate(operator(aggregate.getInput()), keys, calls);
         return pending(aggregate.getInput())
                 .filter(_ -> pushdown != Pushdown.NONE)
                 .flatMap(input ->
                         new GroupPlanner(input.search(), input.columns()).plan(input.conditions(), keys, calls))
-                .orElseGet(() -> new HashAggregate(operator(aggregate.getInput()), keys, calls));
+                .<Operator>map(search -> new HeapFallback(search, spilling))
+                .orElseGet(spilling);
     }
 
     private Operator join(LogicalJoin join) {
@@ -202,6 +206,7 @@ public record OperatorPlanner(Pushdown pushdown) {
                 join.getRight().getRowType().getFieldCount(),
                 join.getJoinType(),
                 keys,
-                RexUtil.composeConjunction(RelTypes.REX, rest));
+                RexUtil.composeConjunction(RelTypes.REX, rest),
+                Optimizer.isSorted(join.getLeft()));
     }
 }

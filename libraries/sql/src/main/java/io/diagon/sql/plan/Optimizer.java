@@ -3,19 +3,28 @@ package io.diagon.sql.plan;
 import io.diagon.error.SearchException;
 import io.diagon.sql.run.Execution;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.calcite.plan.RelOptRule;
 import org.apache.calcite.plan.hep.HepMatchOrder;
 import org.apache.calcite.plan.hep.HepPlanner;
 import org.apache.calcite.plan.hep.HepProgram;
 import org.apache.calcite.rel.RelNode;
+import org.apache.calcite.rel.core.Aggregate;
+import org.apache.calcite.rel.core.Join;
 import org.apache.calcite.rel.core.JoinRelType;
+import org.apache.calcite.rel.core.Project;
 import org.apache.calcite.rel.core.RelFactories;
+import org.apache.calcite.rel.core.Sort;
 import org.apache.calcite.rel.logical.LogicalJoin;
 import org.apache.calcite.rel.metadata.RelMetadataQuery;
 import org.apache.calcite.rel.rules.CoreRules;
 import org.apache.calcite.rel.rules.JoinCommuteRule;
 import org.apache.calcite.rel.rules.JoinToMultiJoinRule;
+import org.apache.calcite.rex.RexUtil;
+import org.apache.calcite.rex.RexWindowBounds;
+import org.apache.calcite.sql.fun.SqlStdOperatorTable;
 import org.apache.calcite.sql2rel.RelDecorrelator;
 import org.apache.calcite.tools.RelBuilder;
 
@@ -58,10 +67,10 @@ final class Optimizer {
      * @throws io.diagon.error.SearchException TASK_CANCELLED; ILLEGAL_ARGUMENT if the subqueries need too many reads
      */
     static RelNode optimize(RelNode plan, Planning planning) {
-        return new Optimizer(planning.execution()).optimize(plan, planning.hasSubqueries());
+        return new Optimizer(planning.execution()).optimize(plan, planning.hasSubqueries(), planning.joinEstimates);
     }
 
-    private RelNode optimize(RelNode plan, boolean hasSubqueries) {
+    private RelNode optimize(RelNode plan, boolean hasSubqueries, JoinEstimates estimates) {
         RelFactories.JoinFactory joins = (left, right, hints, condition, variables, type, isSemiJoinDone) ->
                 requireFewReads(RelFactories.DEFAULT_JOIN_FACTORY.createJoin(
                         left, right, hints, condition, variables, type, isSemiJoinDone));
@@ -74,6 +83,10 @@ final class Optimizer {
         }
         // A table has hundreds of columns, and each rule copies them.
         node = new Trimmer(builder).trim(apply(node, FILTERS_DOWN));
+        // (a.x = 1 AND b.y = 2) OR (a.x = 3 AND b.y = 4) gives a filter for each table.
+        node = apply(apply(node, List.of(CoreRules.EXPAND_JOIN_DISJUNCTION_LOCAL)), FILTERS_DOWN);
+        estimates.addKeys(node);
+        plan.getCluster().invalidateMetadataQuery();
         node = apply(apply(apply(node, List.of(TO_MULTI_JOIN)), List.of(CoreRules.MULTI_JOIN_OPTIMIZE)), FILTERS_DOWN);
         return new Trimmer(builder).trim(node);
     }
@@ -104,12 +117,50 @@ final class Optimizer {
     static Optional<RelNode> swapped(LogicalJoin join) {
         RelMetadataQuery estimates = join.getCluster().getMetadataQuery();
         double rows = estimates.getRowCount(join.getRight());
-        return join.getJoinType().projectsRight()
-                        && rows > MAX_UNSWAPPED_ROWS
-                        && rows > 2 * estimates.getRowCount(join.getLeft())
-                ? Optional.ofNullable(
-                        JoinCommuteRule.swap(join, true, RelFactories.LOGICAL_BUILDER.create(join.getCluster(), null)))
-                : Optional.empty();
+        if (!join.getJoinType().projectsRight()
+                || rows <= MAX_UNSWAPPED_ROWS
+                || rows <= 2 * estimates.getRowCount(join.getLeft())) {
+            return Optional.empty();
+        }
+        RelBuilder builder = RelFactories.LOGICAL_BUILDER.create(join.getCluster(), null);
+        return Optional.of(isSorted(join.getLeft()) ? swappedInOrder(join, builder) : swap(join, builder));
+    }
+
+    private static RelNode swap(Join join, RelBuilder builder) {
+        return Objects.requireNonNull(JoinCommuteRule.swap(join, true, builder));
+    }
+
+    /** Numbers the left rows, and sorts the result by these numbers. */
+    private static RelNode swappedInOrder(Join join, RelBuilder builder) {
+        int width = join.getLeft().getRowType().getFieldCount();
+        RelNode numbered = builder.push(join.getLeft())
+                .projectPlus(builder.aggregateCall(SqlStdOperatorTable.ROW_NUMBER)
+                        .over()
+                        .rowsTo(RexWindowBounds.CURRENT_ROW)
+                        .toRex())
+                .build();
+        Join wider = LogicalJoin.create(
+                numbered,
+                join.getRight(),
+                List.of(),
+                RexUtil.shift(join.getCondition(), width, 1),
+                Set.of(),
+                join.getJoinType());
+        return builder.push(swap(wider, builder))
+                .sort(width)
+                .projectExcept(builder.field(width))
+                .build();
+    }
+
+    /** Whether the order of the rows comes from a sort, or a window has numbered them. */
+    static boolean isSorted(RelNode node) {
+        return switch (node) {
+            case Sort sort when !sort.getCollation().getKeys().isEmpty() -> true;
+            case Project project when project.containsOver() -> true;
+            case Aggregate _ -> false;
+            case Join join -> isSorted(join.getLeft());
+            default -> node.getInputs().stream().anyMatch(Optimizer::isSorted);
+        };
     }
 
     private RelNode apply(RelNode node, List<RelOptRule> rules) {

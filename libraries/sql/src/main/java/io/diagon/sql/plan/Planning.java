@@ -48,6 +48,7 @@ public final class Planning {
     private final RelOptCluster calcite =
             RelOptCluster.create(new HepPlanner(HepProgram.builder().build()), RelTypes.REX);
     private final Map<String, IndexTable> tables = new HashMap<>();
+    final JoinEstimates joinEstimates = new JoinEstimates();
     private int expressions;
     private int scans;
     private int longestText;
@@ -67,7 +68,7 @@ public final class Planning {
         this.filter = filter;
         this.now = now;
         this.execution = new Execution(cluster, null);
-        calcite.setMetadataQuerySupplier(() -> new CancellableEstimates(execution));
+        calcite.setMetadataQuerySupplier(() -> new CancellableEstimates(execution, joinEstimates));
     }
 
     /** The text of the query, for errors with a line and a column. */

@@ -46,6 +46,7 @@ public record QueryPlanner(Planning planning, Map<String, Supplier<Relation>> na
             case Select.Core core -> new SelectPlanner(this, core, from(core.from(), outer), outer).plan();
             case Select.Combination combination -> combine(combination, outer);
             case Select.Pipeline _ -> throw new IllegalArgumentException("only PPL has pipelines");
+            case Select.Renamed renamed -> rename(plan(renamed.query(), outer), renamed);
             case Select.With with -> {
                 QueryPlanner planner = this;
                 for (Map.Entry<String, Select> table : with.tables().entrySet()) {
@@ -57,6 +58,19 @@ public record QueryPlanner(Planning planning, Map<String, Supplier<Relation>> na
                 yield planner.plan(with.body(), outer);
             }
         };
+    }
+
+    private Relation rename(Relation rows, Select.Renamed list) {
+        List<Relation.Column> columns = rows.columns();
+        if (columns.size() != list.names().size()) {
+            throw planning.text()
+                    .invalid(list.offset(), "the list needs a name for each column [" + columns.size() + "]");
+        }
+        return new Relation(
+                rows.node(),
+                IntStream.range(0, columns.size())
+                        .mapToObj(i -> columns.get(i).renamed(list.names().get(i), true))
+                        .toList());
     }
 
     ExpressionPlanner expressions(List<Relation.Column> columns, RelDataType rowType, @Nullable Scope outer) {

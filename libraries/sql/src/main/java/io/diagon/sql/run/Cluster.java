@@ -11,6 +11,7 @@ import io.diagon.protocol.search.FetchedDocument;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.protocol.search.SortKey;
 import io.diagon.settings.Setting;
+import io.diagon.sql.spill.SpillFile;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -68,4 +69,7 @@ public interface Cluster {
 
     /** Counts until the response is sent. */
     RequestMemory memory();
+
+    /** It is closed when the query ends. */
+    SpillFile spillFile();
 }

@@ -4,6 +4,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.settings.QuerySettings;
+import io.diagon.sql.spill.Workspace;
 import io.diagon.sql.value.Values;
 import java.util.HashMap;
 import java.util.Map;
@@ -18,6 +19,7 @@ public final class Execution {
 
     private final Cluster cluster;
     private final MemoryAccount memory;
+    private final Workspace workspace;
     private final @Nullable Paging paging;
     /** The current values of the variables of lambdas, by their numbers. */
     final Map<@Nullable Object, @Nullable Object> variables = new HashMap<>();
@@ -30,6 +32,9 @@ public final class Execution {
         this.cluster = cluster;
         this.memory = cluster.memory().inSteps();
         this.paging = paging;
+        long limit = cluster.setting(QuerySettings.MEMORY_LIMIT)
+                .of(Runtime.getRuntime().maxMemory());
+        this.workspace = new Workspace(cluster.memory(), limit, cluster.spillFile(), this::nextRow);
     }
 
     /** The scroll of a query that returns one page. */
@@ -57,6 +62,11 @@ public final class Execution {
         return memory;
     }
 
+    /** For the collections that spill. */
+    public Workspace workspace() {
+        return workspace;
+    }
+
     /** The mutable scroll state; null if the query returns all its rows. */
     public @Nullable Paging paging() {
         return paging;
@@ -82,8 +92,7 @@ public final class Execution {
 
     /** The request breaker protects the node at each allocation, so this limit can be checked seldom. */
     private void checkMemory() {
-        long limit = cluster.setting(QuerySettings.MEMORY_LIMIT)
-                .of(Runtime.getRuntime().maxMemory());
+        long limit = workspace.queryLimit();
         if (cluster.memory().bytes() > limit) {
             throw new SearchException(
                     ErrorCode.CIRCUIT_BREAKING,
@@ -100,7 +109,7 @@ public final class Execution {
         }
     }
 
-    /** Counts a row that an operator keeps. */
+    /** Counts a row that stays in the heap until the query ends. */
     public Object[] keep(Object[] row, String label) {
         memory.add(Values.bytes(row), label);
         return row;

@@ -2,11 +2,13 @@ package io.diagon.sql.run;
 
 import io.diagon.sql.function.Accumulator;
 import io.diagon.sql.function.Aggregate;
+import io.diagon.sql.spill.RowBuffer;
+import io.diagon.sql.spill.SortedRows;
+import io.diagon.sql.spill.StateTable;
 import io.diagon.sql.value.RelTypes;
 import io.diagon.sql.value.Values;
 import java.util.Arrays;
 import java.util.Collection;
-import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -18,35 +20,27 @@ import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.sql.SqlKind;
 
 /**
- * Groups in memory. A row belongs to the group of each of the values of its keys, as in an aggregation of a search.
+ * Groups in a {@link StateTable}. A row belongs to the group of each of the values of its keys, as in an aggregation
+ * of a search.
  *
  * @param keys columns of the input. They are the first columns of the result
  */
 public record HashAggregate(Operator input, List<Integer> keys, List<AggregateCall> calls) implements Operator.Unary {
-    private static final int BYTES_OF_A_GROUP = 100;
 
     /** Up to this many groups are sorted by their keys, as in OpenSearch. A larger result is not worth the sort. */
     public static final int MAX_SORTED_GROUPS = 10_000;
 
     @Override
     public void run(Execution execution, Predicate<Object[]> sink) {
-        Groups groups = new Groups(execution);
-        if (keys.isEmpty()) {
-            groups.find(new Object[0]);
+        try (Groups groups = new Groups(execution, sink)) {
+            input.run(execution, row -> {
+                groups.addToEach(row, new Object[keys.size()], 0);
+                return true;
+            });
+            if (groups.finish()) {
+                groups.emitSorted();
+            }
         }
-        input.run(execution, row -> {
-            groups.add(row, new Object[keys.size()], 0);
-            return true;
-        });
-        Stream<Object[]> rows = groups.all.entrySet().stream().map(group -> result(group.getKey(), group.getValue()));
-        if (groups.all.size() <= MAX_SORTED_GROUPS && groups.isComparable) {
-            rows = rows.sorted(Sort.order(
-                    IntStream.range(0, keys.size()).mapToObj(Sort::ascending).toList(), execution));
-        }
-        boolean _ = rows.allMatch(row -> {
-            execution.nextRow();
-            return sink.test(row);
-        });
     }
 
     /** Calcite's {@code LITERAL_AGG} is a constant for each group. */
@@ -65,9 +59,7 @@ public record HashAggregate(Operator input, List<Integer> keys, List<AggregateCa
         return row;
     }
 
-    private final class Groups {
-        final Map<List<Object>, Accumulator[]> all = new LinkedHashMap<>();
-        boolean isComparable = true;
+    private final class Groups extends StateTable<Accumulator[]> {
         private final Execution execution;
         private final List<Aggregate> functions = calls.stream()
                 .map(call -> isConstant(call)
@@ -75,24 +67,40 @@ public record HashAggregate(Operator input, List<Integer> keys, List<AggregateCa
                         : Aggregate.valueOf(call.getAggregation().getName()))
                 .toList();
 
-        Groups(Execution execution) {
+        private final Predicate<Object[]> sink;
+        private final DeferredValues values;
+
+        /** The results, while they may still be sorted. */
+        private final RowBuffer first;
+
+        private boolean isSortable = true;
+
+        Groups(Execution execution, Predicate<Object[]> sink) {
+            super(execution.workspace());
             this.execution = execution;
+            this.sink = sink;
+            values = new DeferredValues(execution.workspace(), memory);
+            first = new RowBuffer(execution.workspace());
         }
 
         /** Fills the key from a position on, with each combination of the values of the row. */
-        void add(Object[] row, Object[] key, int position) {
+        void addToEach(Object[] row, Object[] key, int position) {
             for (int i = position; i < key.length; i++) {
                 if (Values.unwrap(row[keys.get(i)]) instanceof List<?> several) {
                     for (Object each : new LinkedHashSet<>(several)) {
                         execution.step();
                         key[i] = Values.asKey(each);
-                        add(row, key, i + 1);
+                        addToEach(row, key, i + 1);
                     }
                     return;
                 }
                 key[i] = Values.asKey(row[keys.get(i)]);
             }
-            Accumulator[] states = find(key);
+            add(key, row);
+        }
+
+        @Override
+        protected boolean update(Accumulator[] states, Object[] key, Object[] row) {
             for (int i = 0; i < states.length; i++) {
                 AggregateCall call = calls.get(i);
                 List<Integer> arguments = call.getArgList();
@@ -100,25 +108,51 @@ public record HashAggregate(Operator input, List<Integer> keys, List<AggregateCa
                     states[i].add(
                             arguments.isEmpty() ? true : row[arguments.getFirst()],
                             arguments.size() > 1 ? row[arguments.get(1)] : null,
-                            execution.memory());
+                            values);
                 }
+            }
+            return true;
+        }
+
+        @Override
+        protected Accumulator[] newState() {
+            memory.add((long) Accumulator.BYTES * calls.size(), "groups");
+            Accumulator[] states = new Accumulator[calls.size()];
+            Arrays.setAll(
+                    states, i -> new Accumulator(functions.get(i), calls.get(i).isDistinct()));
+            return states;
+        }
+
+        @Override
+        protected boolean endPass(Map<List<Object>, Accumulator[]> groups) {
+            values.finish();
+            if (keys.isEmpty() && groups.isEmpty()) {
+                first.add(result(List.of(), newState()));
+            }
+            isSortable = isSortable
+                    && first.size() + groups.size() <= MAX_SORTED_GROUPS
+                    && groups.keySet().stream().flatMap(List::stream).noneMatch(Map.class::isInstance);
+            Stream<Object[]> rows = groups.entrySet().stream().map(group -> {
+                execution.nextRow();
+                return result(group.getKey(), group.getValue());
+            });
+            return isSortable ? rows.allMatch(first::add) : first.drain(sink) && rows.allMatch(sink);
+        }
+
+        void emitSorted() {
+            var order = Sort.order(
+                    IntStream.range(0, keys.size()).mapToObj(Sort::ascending).toList(), execution);
+            try (SortedRows rows = new SortedRows(execution.workspace(), order)) {
+                first.drain(rows::add);
+                rows.drain(sink);
             }
         }
 
-        Accumulator[] find(Object[] key) {
-            Accumulator[] states = all.get(Arrays.asList(key));
-            if (states == null) {
-                execution
-                        .memory()
-                        .add(BYTES_OF_A_GROUP + Values.bytes(key) + (long) Accumulator.BYTES * calls.size(), "groups");
-                states = new Accumulator[calls.size()];
-                Arrays.setAll(
-                        states,
-                        i -> new Accumulator(functions.get(i), calls.get(i).isDistinct()));
-                all.put(Arrays.asList(key.clone()), states);
-                isComparable &= all.size() > MAX_SORTED_GROUPS || Stream.of(key).noneMatch(Map.class::isInstance);
-            }
-            return states;
+        @Override
+        public void close() {
+            values.close();
+            first.close();
+            super.close();
         }
     }
 

@@ -1,6 +1,5 @@
 package io.diagon.sql.run;
 
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -43,12 +42,6 @@ public interface Operator {
     /** Whether a scroll can return the rows page by page. */
     default boolean isPageable() {
         return false;
-    }
-
-    default List<Object[]> collect(Execution execution, String label) {
-        List<Object[]> rows = new ArrayList<>();
-        run(execution, row -> rows.add(execution.keep(row, label)));
-        return rows;
     }
 
     /** Gives rows to a sink while it wants them. */

@@ -1,40 +1,30 @@
 package io.diagon.sql.run;
 
-import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.apache.calcite.sql.SqlKind;
 
 /** {@code UNION}, {@code INTERSECT} and {@code EXCEPT}. Only a union may keep duplicates. */
 public record SetOperation(SqlKind kind, boolean keepsDuplicates, List<Operator> inputs) implements Operator {
     @Override
     public void run(Execution execution, Predicate<Object[]> sink) {
-        List<Set<List<Object>>> others = kind == SqlKind.UNION
-                ? List.of()
-                : inputs.stream()
-                        .skip(1)
-                        .map(input -> input.collect(execution, "set").stream()
-                                .map(Arrays::asList)
-                                .collect(Collectors.toSet()))
-                        .toList();
-        Set<List<Object>> seen = new HashSet<>();
-        boolean[] goesOn = {true};
-        for (Operator input : kind == SqlKind.UNION ? inputs : inputs.subList(0, 1)) {
-            input.run(execution, row -> {
-                List<Object> values = Arrays.asList(row);
-                boolean isWanted =
-                        others.stream().allMatch(other -> other.contains(values) == (kind == SqlKind.INTERSECT));
-                if (isWanted && (keepsDuplicates || seen.add(values))) {
-                    goesOn[0] = sink.test(keepsDuplicates ? row : execution.keep(row, "set"));
-                }
-                return goesOn[0];
-            });
-            if (!goesOn[0]) {
-                return;
+        int count = inputs.size();
+        try (DistinctRows distinct =
+                new DistinctRows(execution.workspace(), kind == SqlKind.INTERSECT ? count : 1, sink)) {
+            boolean[] goesOn = {true};
+            for (int i = 0; goesOn[0] && i < count; i++) {
+                int number = kind == SqlKind.INTERSECT
+                        ? i
+                        : kind == SqlKind.EXCEPT && i < count - 1 ? DistinctRows.EXCLUDED : 0;
+                // The rows of the first input are the result of INTERSECT and EXCEPT, so it comes last.
+                inputs.get(kind == SqlKind.UNION ? i : count - 1 - i)
+                        .run(
+                                execution,
+                                row -> goesOn[0] = keepsDuplicates ? sink.test(row) : distinct.addFrom(number, row));
+            }
+            if (goesOn[0]) {
+                distinct.finish();
             }
         }
     }

@@ -1,7 +1,7 @@
 package io.diagon.sql.run;
 
+import io.diagon.sql.spill.SortedRows;
 import io.diagon.sql.value.Values;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -11,34 +11,19 @@ import org.apache.calcite.rel.RelFieldCollation;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sorts in memory. Equal rows keep their order. A field with several values counts with its least, or descending with
+ * Sorts all rows. Equal rows keep their order. A field with several values counts with its least, or descending with
  * its greatest, as in a search.
  *
  * @param end only this many first rows are needed, and it keeps at most about twice as many
  */
 public record Sort(Operator input, List<RelFieldCollation> keys, int end) implements Operator.Unary {
-    private static final int SPARE_ROWS = 1000;
 
     @Override
     public void run(Execution execution, Predicate<Object[]> sink) {
-        Comparator<Object[]> order = order(keys, execution);
-        List<Object[]> rows = new ArrayList<>();
-        long[] freed = {0};
-        input.run(execution, row -> {
-            freed[0] -= Values.bytes(row);
-            execution.memory().add(Math.max(0, -freed[0]), "sort");
-            freed[0] = Math.max(0, freed[0]);
-            rows.add(row);
-            if (rows.size() > 2L * end + SPARE_ROWS) {
-                rows.sort(order);
-                List<Object[]> rest = rows.subList(end, rows.size());
-                freed[0] += rest.stream().mapToLong(Values::bytes).sum();
-                rest.clear();
-            }
-            return true;
-        });
-        rows.sort(order);
-        Operator.emit(execution, rows, sink);
+        try (SortedRows rows = new SortedRows(execution.workspace(), order(keys, execution), end)) {
+            input.run(execution, rows::add);
+            rows.drain(sink);
+        }
     }
 
     /** Compares rows by these keys. */

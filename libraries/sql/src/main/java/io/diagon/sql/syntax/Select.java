@@ -23,6 +23,9 @@ public sealed interface Select {
     /** A pipeline of PPL. The planner reads it, from this position among the tokens. */
     record Pipeline(int position) implements Select {}
 
+    /** A query with a list of names for its columns. */
+    record Renamed(Select query, List<String> names, int offset) implements Select {}
+
     record With(Map<String, Select> tables, Select body) implements Select {}
 
     /**

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
 /** Parses OpenSearch's dialect of SQL, in which double quotes make a string and backticks a name. */
@@ -82,14 +83,26 @@ public final class SqlParser {
             if (tokens.accept("with")) {
                 do {
                     String name = tokens.name();
+                    UnaryOperator<Select> renaming = columnNames();
                     tokens.expect("as");
                     tokens.descend();
-                    tables.put(name, parenthesized());
+                    tables.put(name, renaming.apply(parenthesized()));
                 } while (tokens.accept(","));
             }
             Select body = withTail(combination(false));
             return tables.isEmpty() ? body : new Select.With(tables, body);
         });
+    }
+
+    /** Reads the optional list after the name of a query. */
+    private UnaryOperator<Select> columnNames() {
+        int offset = tokens.peek().start();
+        if (!tokens.accept("(")) {
+            return query -> query;
+        }
+        List<String> names = tokens.list(tokens::name);
+        tokens.expect(")");
+        return query -> new Select.Renamed(query, names, offset);
     }
 
     private Select parenthesized() {
@@ -219,6 +232,8 @@ public final class SqlParser {
         String pattern = query == null ? tokens.pattern() : "";
         String alias = alias();
         tableNames.add(alias.isEmpty() ? pattern : alias);
-        return query == null ? new Select.Table(pattern, alias, offset) : new Select.Derived(query, alias);
+        return query == null
+                ? new Select.Table(pattern, alias, offset)
+                : new Select.Derived(columnNames().apply(query), alias);
     }
 }

@@ -70,6 +70,8 @@ class LargeRequestsTest {
     static void start() {
         cluster = LocalCluster.startLikeTheChart();
         admin = cluster.rest();
+        // An endless sort takes minutes to fill the whole spill directory.
+        admin.put("/_cluster/settings", "{\"persistent\": {\"plugins.query.spill_limit\": \"200mb\"}}");
         reader = user(
                 "reader",
                 "\"indices:data/read/*\"",

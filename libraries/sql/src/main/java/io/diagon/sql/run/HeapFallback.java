@@ -1,0 +1,48 @@
+package io.diagon.sql.run;
+
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.apache.calcite.rel.RelFieldCollation;
+
+/**
+ * Runs an operator that is fast but cannot spill. If it exceeds a limit of memory before its first row, the other one
+ * makes the same rows.
+ */
+public record HeapFallback(Operator input, Supplier<Operator> spilling) implements Operator.Unary {
+    @Override
+    public void run(Execution execution, Predicate<Object[]> sink) {
+        boolean[] hasRows = {false};
+        try {
+            input.run(execution, row -> {
+                hasRows[0] = true;
+                return sink.test(row);
+            });
+        } catch (SearchException failure) {
+            if (hasRows[0] || failure.code() != ErrorCode.CIRCUIT_BREAKING) {
+                throw failure;
+            }
+            spilling.get().run(execution, sink);
+        }
+    }
+
+    @Override
+    public Operator narrowedTo(int column, Collection<Object> values) {
+        return new HeapFallback(
+                input.narrowedTo(column, values), () -> spilling.get().narrowedTo(column, values));
+    }
+
+    @Override
+    public Operator limitedTo(List<RelFieldCollation> order, int rows) {
+        return new HeapFallback(input.limitedTo(order, rows), spilling);
+    }
+
+    @Override
+    public Map<String, Object> describe() {
+        return Map.of();
+    }
+}
