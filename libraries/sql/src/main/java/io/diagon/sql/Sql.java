@@ -16,6 +16,7 @@ import io.diagon.sql.run.HeapFallback;
 import io.diagon.sql.run.Operator;
 import io.diagon.sql.search.Highlights;
 import io.diagon.sql.search.Pushdown;
+import io.diagon.sql.spill.RowBuffer;
 import io.diagon.sql.syntax.Language;
 import io.diagon.sql.syntax.QueryText;
 import io.diagon.sql.syntax.Select;
@@ -28,13 +29,12 @@ import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
 import java.time.LocalDateTime;
 import java.time.temporal.ChronoUnit;
-import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -141,12 +141,17 @@ public record Sql(Request request, Cluster cluster) {
         return request.fetchSize() > 0 ? Integer.MAX_VALUE : (int) Math.min(Integer.MAX_VALUE, limit + 1);
     }
 
-    private static Object[] printable(Object[] row, List<Type> types) {
-        Object[] cells = new Object[types.size()];
-        for (int i = 0; i < cells.length; i++) {
-            cells[i] = Values.printable(row[i], types.get(i));
+    /** The rows are valid until the response is sent. */
+    private static List<Object[]> collect(
+            Operator plan, Execution execution, int maxRows, UnaryOperator<Object[]> printable) {
+        RowBuffer rows = new RowBuffer(execution.workspace());
+        try {
+            plan.run(execution, row -> rows.add(printable.apply(row)) && rows.size() < maxRows);
+            return rows.asList();
+        } catch (SearchException failure) {
+            rows.close(); // the query may start again
+            throw failure;
         }
-        return cells;
     }
 
     private static @Nullable Object withoutArrays(@Nullable Object value) {
@@ -178,13 +183,20 @@ public record Sql(Request request, Cluster cluster) {
         if (planning.hasSeveralTables()) {
             planning.pinTables();
         }
-        Execution execution = new Execution(cluster, paging);
-        List<Object[]> rows = new ArrayList<>();
+
         List<Type> types = query.node().getRowType().getFieldList().stream()
                 .map(column -> RelTypes.typeOf(column.getType()))
                 .toList();
-        plan.run(
-                execution, row -> rows.add(execution.keep(printable(row, types), "response")) && rows.size() < maxRows);
+        boolean returnsArrays = cluster.setting(QuerySettings.RETURNS_ARRAYS);
+        List<Object[]> rows = collect(plan, new Execution(cluster, paging), maxRows, row -> {
+            Object[] cells = new Object[types.size()];
+            for (int i = 0; i < cells.length; i++) {
+                boolean keepsArrays =
+                        returnsArrays || query.columns().get(i).label().equals("array");
+                cells[i] = Values.printable(keepsArrays ? row[i] : withoutArrays(row[i]), types.get(i));
+            }
+            return cells;
+        });
         List<Result.Column> columns = Streams.zip(
                         query.columns().stream(),
                         types.stream(),
@@ -194,10 +206,6 @@ public record Sql(Request request, Cluster cluster) {
                                 column.label(),
                                 type))
                 .toList();
-        if (!cluster.setting(QuerySettings.RETURNS_ARRAYS)) {
-            rows.forEach(row -> Arrays.setAll(
-                    row, i -> query.columns().get(i).label().equals("array") ? row[i] : withoutArrays(row[i])));
-        }
         if (paging == null) {
             List<Object[]> shown = rows.subList(0, Math.min(rows.size(), maxRows - 1));
             return new Result(columns, shown, shown.size(), "", shown.size() < rows.size());

@@ -2,6 +2,8 @@ package io.diagon.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Streams;
+import io.diagon.testing.Poll;
 import io.diagon.testing.Suite;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -36,7 +38,7 @@ class SqlSpillTest extends SharedClusterTest {
     @AfterEach
     void resetLimits() {
         rest.put("/_cluster/settings", "{\"transient\": {\"*\": null}}");
-        assertThat(rest.metric("diagon_sql_spill_bytes")).isZero();
+        Poll.until("the disk space is free", () -> rest.metric("diagon_sql_spill_bytes") == 0);
     }
 
     private static void set(String limit, String value) {
@@ -51,7 +53,7 @@ class SqlSpillTest extends SharedClusterTest {
                 .json();
     }
 
-    /** A response cannot spill, so the query returns a checksum of its column {@code v}. */
+    /** Of the column {@code v}, in any order. The response is small, so only operators spill. */
     private static String checksum(String select) {
         return TABLE + "SELECT count(*), sum(crc32(json_array(v))) FROM (" + select + ") x";
     }
@@ -89,14 +91,14 @@ class SqlSpillTest extends SharedClusterTest {
         Stream<String> groups = Stream.of(
                 "SELECT json_array(k, count(DISTINCT wide), percentile(wide, 70), first(id)) AS v FROM t GROUP BY k");
         Stream<String> ordered = Stream.of(
-                "eval v = array(o, k, f, d, b, l, t, date(t1), time(nanos1), 18446744073709551615)"
-                        + " | head 9999 | sort k1",
+                "head 9999 | sort k1 | eval v = id",
                 "eval half = concat(id / 2, space(600)) | dedup half | eval v = id",
                 "eventstats sum(id) as v by i1",
                 "head 9999 | stats take(k1, 2) as v by wide, k",
                 "sort - i1, id | left join left=a right=b on a.id = b.next"
                         + " [source=spilled | eval next = id / 2, v = concat(id, space(300)) | fields next, v]");
-        return Stream.concat(
+        return Streams.concat(
+                Stream.of("SELECT *, date(t1), time(nanos1), 18446744073709551615 FROM spilled"),
                 Stream.of(joins, windows, sets, groups).flatMap(some -> some.map(SqlSpillTest::checksum)),
                 ordered.map(SqlSpillTest::checksumInOrder));
     }

@@ -70,6 +70,6 @@ public interface Cluster {
     /** Counts until the response is sent. */
     RequestMemory memory();
 
-    /** It is closed when the query ends. */
+    /** It is closed when the response is sent. */
     SpillFile spillFile();
 }

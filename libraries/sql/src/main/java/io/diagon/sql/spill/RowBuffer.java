@@ -1,6 +1,7 @@
 package io.diagon.sql.spill;
 
 import io.diagon.sql.value.Values;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -76,6 +77,22 @@ public final class RowBuffer implements AutoCloseable {
     /** Its memory counts until {@link #clear}. */
     public Cursor cursor() {
         return stream == null ? number -> rows.get((int) number) : new FileCursor(stream.new Reader());
+    }
+
+    /** A view with one {@link Cursor}. */
+    public List<Object[]> asList() {
+        Cursor cursor = cursor();
+        return new AbstractList<>() {
+            @Override
+            public Object[] get(int index) {
+                return cursor.get(index);
+            }
+
+            @Override
+            public int size() {
+                return Math.toIntExact(size);
+            }
+        };
     }
 
     /** Gives the rows to a sink while it wants them, and clears the list. Returns whether the sink wants more. */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The only file of a query, as blocks that its operators take and free. The first write creates it. So a query needs
- * one file descriptor, and one {@link #close} frees all its space.
+ * one file descriptor, and one {@link #close} frees all its space. Another thread may close it.
  */
 public final class SpillFile implements AutoCloseable {
     static final int BLOCK_BITS = 13;
@@ -26,6 +26,7 @@ public final class SpillFile implements AutoCloseable {
     private final BitSet taken = new BitSet();
     private @Nullable FileChannel channel;
     private long size;
+    private boolean isClosed;
 
     /** All blocks before this one are taken. */
     private int firstFree;
@@ -37,7 +38,10 @@ public final class SpillFile implements AutoCloseable {
     }
 
     /** Returns the number of the block. Fails with CIRCUIT_BREAKING if there is no space. */
-    int write(byte[] bytes) {
+    synchronized int write(byte[] bytes) {
+        if (isClosed) {
+            throw new SearchException(ErrorCode.TASK_CANCELLED, "the query has ended");
+        }
         int block = taken.nextClearBit(firstFree);
         long start = (long) block * BLOCK_BYTES;
         if (start == size) {
@@ -90,7 +94,8 @@ public final class SpillFile implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
+        isClosed = true;
         try (FileChannel _ = channel) {
             directory.release(user, size);
             size = 0;

@@ -62,13 +62,13 @@ class SpillDirectoryTest {
             Files.delete(directory);
 
             assertThat(query(rest, 50_000).text()).contains("diagon.sql.spill.limit", "\"status\":429");
-            assertThat(openFiles(cluster)).isZero();
+            Poll.until("the file is closed", () -> openFiles(cluster) == 0);
 
             var cancelled = startSpilling(cluster);
             rest.post("/_tasks/_cancel?actions=*/ppl", "");
             assertThat(cancelled.join().text()).contains("task_cancelled_exception");
-            assertThat(openFiles(cluster)).isZero();
-            assertThat(rest.metric("diagon_sql_spill_bytes")).isZero();
+            Poll.until("the file is closed", () -> openFiles(cluster) == 0);
+            Poll.until("the disk space is free", () -> rest.metric("diagon_sql_spill_bytes") == 0);
 
             var _ = startSpilling(cluster);
             cluster.killNode(COORDINATOR);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.withinPercentage;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.diagon.testing.LocalCluster;
+import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
 import io.trino.tpch.TpchColumn;
 import io.trino.tpch.TpchEntity;
@@ -60,7 +61,7 @@ class TpchTest {
             }
             assertAll(IntStream.rangeClosed(1, 22).mapToObj(number -> () -> compare(number, rest, duckDb)));
             assertThat(rest.metric("diagon_sql_spill_written_bytes_total")).isPositive();
-            assertThat(rest.metric("diagon_sql_spill_bytes")).isZero();
+            Poll.until("the disk space is free", () -> rest.metric("diagon_sql_spill_bytes") == 0);
         }
     }
 
