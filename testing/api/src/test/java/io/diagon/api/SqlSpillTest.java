@@ -127,6 +127,15 @@ class SqlSpillTest extends SharedClusterTest {
                 .contains("spill_limit", "\"status\":429");
     }
 
+    @Test
+    void groupsOfTheEngineThatDoNotFitAreMadeFromRows() {
+        set("memory_limit", "500kb");
+        assertThat(post("SELECT count(*) FROM (SELECT DISTINCT upper(lower(reverse(concat(space(999), id)))) v,"
+                                + " ascii(upper(lower(concat(id, 'x')))) FROM spilled) t")
+                        .toString())
+                .contains("[[" + ROWS + "]]");
+    }
+
     /** The planner exchanges the inputs of this join. */
     @Test
     void aJoinWithALargeInputKeepsTheOrderOfASort() {

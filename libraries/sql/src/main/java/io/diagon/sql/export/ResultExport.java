@@ -1,9 +1,9 @@
 package io.diagon.sql.export;
 
-import java.time.temporal.ChronoField;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.sql.Result;
 import java.time.LocalDateTime;
+import java.time.temporal.ChronoField;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;

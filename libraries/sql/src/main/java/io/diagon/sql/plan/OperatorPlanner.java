@@ -80,7 +80,10 @@ public record OperatorPlanner(Pushdown pushdown) {
                 NestedGroups.rewrite(aggregate)
                         .map(this::operator)
                         .orElseGet(() -> aggregate(aggregate).limitedTo(List.of(), maxRows));
-            case LogicalJoin join -> Optimizer.swapped(join).map(this::operator).orElseGet(() -> join(join));
+            case LogicalJoin join ->
+                Optimizer.swapped(join)
+                        .map(swapped -> operator(swapped, maxRows))
+                        .orElseGet(() -> join(join));
             case Expansion expansion -> new Expand(operator(expansion.getInput()), expansion.column, expansion.isOuter);
             case SetOp set ->
                 new SetOperation(

@@ -2,6 +2,7 @@ package io.diagon.sql.run;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.RequestMemory;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
@@ -10,20 +11,26 @@ import java.util.function.Supplier;
 import org.apache.calcite.rel.RelFieldCollation;
 
 /**
- * Runs an operator that is fast but cannot spill. If it exceeds a limit of memory before its first row, the other one
- * makes the same rows.
+ * Runs an operator that is fast but cannot spill. If its own state exceeds a limit of memory before its first row, the
+ * other one makes the same rows. A failure of a small state means overload, which the slow way would add to.
  */
 public record HeapFallback(Operator input, Supplier<Operator> spilling) implements Operator.Unary {
+    /** An eighth of the limit. */
+    private static final int SHARES_OF_A_LARGE_STATE = 16;
+
     @Override
     public void run(Execution execution, Predicate<Object[]> sink) {
         boolean[] hasRows = {false};
+        RequestMemory memory = execution.cluster().memory();
+        long large = memory.totalBytes()
+                + SHARES_OF_A_LARGE_STATE * execution.workspace().minShare();
         try {
             input.run(execution, row -> {
                 hasRows[0] = true;
                 return sink.test(row);
             });
         } catch (SearchException failure) {
-            if (hasRows[0] || failure.code() != ErrorCode.CIRCUIT_BREAKING) {
+            if (hasRows[0] || failure.code() != ErrorCode.CIRCUIT_BREAKING || memory.totalBytes() < large) {
                 throw failure;
             }
             spilling.get().run(execution, sink);

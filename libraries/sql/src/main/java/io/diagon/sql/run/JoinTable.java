@@ -87,9 +87,13 @@ final class JoinTable implements AutoCloseable {
 
     /** Returns true, like a sink that wants all rows. */
     boolean add(Object[] row) {
+        Object key = rightKey(row);
+        if (!needsRight(key)) {
+            return true;
+        }
         memory.add(BYTES_OF_AN_ENTRY + Values.bytes(row), "join");
         Entry entry = new Entry(row);
-        Object key = rightKey(row);
+
         Entry first = key == null ? null : firstByKey.putIfAbsent(key, entry);
         if (first == null) {
             memory.add(BYTES_OF_A_KEY + (sharesKeys ? 0 : Values.bytes(key)), "join");
@@ -98,6 +102,11 @@ final class JoinTable implements AutoCloseable {
             first.last = entry;
         }
         return entries.add(entry);
+    }
+
+    /** Only an outer join needs a row that cannot match. */
+    boolean needsRight(@Nullable Object key) {
+        return key != null || join.type().generatesNullsOnLeft();
     }
 
     boolean isFull() {

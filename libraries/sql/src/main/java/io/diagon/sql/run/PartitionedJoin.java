@@ -65,7 +65,7 @@ final class PartitionedJoin implements AutoCloseable {
     private boolean writeRight(Object[] row) {
         Object key = table.rightKey(row);
         filter.set(bitOf(key));
-        return rights.add(key, row);
+        return !table.needsRight(key) || rights.add(key, row);
     }
 
     private int bitOf(@Nullable Object key) {

@@ -37,6 +37,10 @@ public final class SpillFile implements AutoCloseable {
         this.limit = limitBytes;
     }
 
+    boolean isEnabled() {
+        return limit > 0 && directory.limitBytes() > 0;
+    }
+
     /** Returns the number of the block. Fails with CIRCUIT_BREAKING if there is no space. */
     synchronized int write(byte[] bytes) {
         if (isClosed) {

@@ -21,7 +21,8 @@ public record Workspace(RequestMemory memory, long queryLimit, SpillFile file, R
      */
     boolean isTooLarge(long bytes) {
         RequestBreaker breaker = memory.breaker();
-        return bytes > minShare()
+        return file.isEnabled()
+                && bytes > minShare()
                 && bytes / HELD_PER_FREE
                         > Math.min(breaker.limitBytes() / 2 - breaker.usedBytes(), queryLimit / 2 - memory.bytes());
     }
