@@ -72,7 +72,9 @@ void GroupTable::probe(size_t rows, uint32_t* numbers) {
   const int shift = std::countl_zero(mask);
   uint64_t* slots = slots_.data();
   std::array<uint64_t, kProgramRows + kAhead> hashes;
-  std::fill_n(hashes.begin(), rows + kAhead, 0);
+  // Without a seed, keys that count from 1 have the hashes of their partition, and crowd into its range of the slots.
+  constexpr uint64_t kSeed = 0x9e3779b97f4a7c15;
+  std::fill_n(hashes.begin(), rows + kAhead, kSeed);
   for (size_t word = 0; word < words; ++word) {
     for (size_t i = 0; i < rows; ++i) hashes[i] = mix_bits(hashes[i] + batch_[word][i] + 1);
   }

@@ -1,6 +1,5 @@
 package io.diagon.coordinator.api.sql;
 
-import io.diagon.sql.spill.SpillDirectory;
 import static io.diagon.error.SearchException.invalid;
 
 import com.google.protobuf.ByteString;
@@ -28,6 +27,7 @@ import io.diagon.sql.Result;
 import io.diagon.sql.Sql;
 import io.diagon.sql.export.ExportFormat;
 import io.diagon.sql.export.ResultExport;
+import io.diagon.sql.spill.SpillDirectory;
 import io.diagon.sql.syntax.Language;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -56,21 +56,22 @@ final class SqlEndpoint implements RestEndpoint {
     private final TaskRegistry tasks;
     private final SearchTasks timeouts;
     private final SpillDirectory spills;
-private final QueryStats stats;
+    private final QueryStats stats;
 
     SqlEndpoint(
             ClusterStateWatcher watcher,
             Searches searches,
             TaskRegistry tasks,
             SearchTasks timeouts,
-            SpillDirectory spills, InstantSource clock,
+            SpillDirectory spills,
+            InstantSource clock,
             CrossClusterSearches clusters) {
         this.clusters = clusters;
         this.watcher = watcher;
         this.searches = searches;
         this.tasks = tasks;
         this.timeouts = timeouts;
-this.spills = spills;
+        this.spills = spills;
         this.stats = new QueryStats(
                 clock, () -> QuerySettings.STATS_SECONDS.in(watcher.current().settings()));
     }

@@ -1,7 +1,5 @@
 package io.diagon.coordinator.api.sql;
 
-import io.diagon.sql.spill.SpillFile;
-import io.diagon.sql.spill.SpillDirectory;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.access.Action;
@@ -33,6 +31,8 @@ import io.diagon.settings.ClusterSettings;
 import io.diagon.settings.QuerySettings;
 import io.diagon.settings.Setting;
 import io.diagon.sql.run.Cluster;
+import io.diagon.sql.spill.SpillDirectory;
+import io.diagon.sql.spill.SpillFile;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -61,7 +61,7 @@ final class UserCluster implements Cluster, AutoCloseable {
     private final RestRequest request;
     private final Access access;
     private final Task task;
-private final SpillFile spillFile;
+    private final SpillFile spillFile;
     private final RemoteTables remote;
 
     /** By index expression. A rollover does not change them. */
@@ -73,15 +73,24 @@ private final SpillFile spillFile;
     /** Of the last search. So a long scan holds only one page. */
     private RequestMemory pageMemory;
 
-    UserCluster(Searches searches, ClusterState state, RestRequest request, Task task, CrossClusterSearches clusters, SpillDirectory spills) {
+    UserCluster(
+            Searches searches,
+            ClusterState state,
+            RestRequest request,
+            Task task,
+            CrossClusterSearches clusters,
+            SpillDirectory spills) {
         this.clusters = clusters;
         this.searches = searches;
         this.state = state;
         this.request = request;
         this.access = request.access().to(Action.SEARCH);
         this.task = task;
-this.spillFile = new SpillFile(spills, request.memory().user(), setting(QuerySettings.SPILL_LIMIT).of(spills.limitBytes()));
-request.memory().onClose(spillFile::close);
+        this.spillFile = new SpillFile(
+                spills,
+                request.memory().user(),
+                setting(QuerySettings.SPILL_LIMIT).of(spills.limitBytes()));
+        request.memory().onClose(spillFile::close);
         this.remote = new RemoteTables(
                 searches,
                 clusters,
@@ -240,10 +249,12 @@ request.memory().onClose(spillFile::close);
     }
 
     @Override
-    public SpillFile spillFile() { return spillFile; }
+    public SpillFile spillFile() {
+        return spillFile;
+    }
 
-@Override
-public void close() {
+    @Override
+    public void close() {
         remote.close();
         pageMemory.close();
         readers.close();
