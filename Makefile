@@ -1,7 +1,7 @@
 CLANG_FORMAT ?= clang-format-16
 CPP := $(shell find diagon-jna/src -name '*.cpp' -o -name '*.h' 2>/dev/null)
 
-.PHONY: help docs generate run build test test-full test-arm64 dist bench bench-vectors bench-knn bench-hybrid bench-cluster bench-replay bench-quality bench-rest bench-logs bench-scripts bench-snapshots bench-indices images instructions coverage sanitize fuzz format check clean
+.PHONY: help docs generate run build test test-full test-arm64 dist bench bench-vectors bench-knn bench-hybrid bench-cluster bench-replicas bench-replay bench-quality bench-rest bench-logs bench-scripts bench-snapshots bench-indices images instructions coverage sanitize fuzz format check clean
 
 # Builds, starts a cluster and shows searches
 # RUN: --secure turns on TLS and logins
@@ -96,10 +96,16 @@ bench-knn: build
 bench-hybrid: build
 	$(BENCHMARK) io.diagon.benchmarks.quality.HybridBenchmark $(BENCH)
 
-# Clusters of several sizes
-# BENCH: options such as "docs=100000 nodes=1,2,4 shards=4 rates=10,50,100 warm-up=60 seconds=30 seed=42"
+# The gain of 2, 4 and 8 data nodes
+# BENCH: options such as "docs=1000000 nodes=1,4", or "share=0.25" for throughput; see testing/benchmarks/README.md
 bench-cluster: build
-	$(BENCHMARK) io.diagon.benchmarks.cluster.ClusterBenchmark $(BENCH)
+	$(if $(findstring share=,$(BENCH)),$(OPENSEARCH))
+	$(BENCHMARK) io.diagon.benchmarks.scale.ClusterBenchmark $(BENCH)
+
+# The cost of a replica, and its use while a node pauses
+# BENCH: options such as "docs=100000 shards=4 rates=10,50,100 warm-up=60 seconds=30 seed=42"
+bench-replicas: build
+	$(BENCHMARK) io.diagon.benchmarks.cluster.ReplicaBenchmark $(BENCH)
 
 # One coordinator with the replayed responses of 100 nodes and 10,000 shards
 bench-replay: build

@@ -34,7 +34,7 @@ public final class AnswerComparison {
     private final Set<String> notComparedInHits = new HashSet<>(Set.of("_score", "sort", "_node"));
 
     /** Tolerates all known differences. Only the aggregations with these names are approximate. */
-    AnswerComparison(Set<String> estimates) {
+    public AnswerComparison(Set<String> estimates) {
         this(
                 path -> path.contains("aggregations.")
                                 && estimates.stream()

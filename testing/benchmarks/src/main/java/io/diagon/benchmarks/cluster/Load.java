@@ -21,9 +21,8 @@ final class Load {
     /**
      * @param latencies in microseconds
      * @param failures errors and partial responses
-     * @param seconds from the first request to the last response
      */
-    record Outcome(Histogram latencies, long failures, double seconds) {
+    record Outcome(Histogram latencies, long failures) {
         /** Four cells of a table, in milliseconds: the 50th, 95th and 99th percentile, and the maximum. */
         String cells() {
             return String.format(
@@ -33,10 +32,6 @@ final class Load {
                     Percentiles.text(latencies, 95),
                     Percentiles.text(latencies, 99),
                     latencies.getMaxValue() / 1e3);
-        }
-
-        double perSecond() {
-            return latencies.getTotalCount() / seconds;
         }
     }
 
@@ -104,7 +99,7 @@ final class Load {
 
         Outcome finish(int count) throws InterruptedException {
             answered.acquire(count);
-            return new Outcome(latencies, failures.get(), (System.nanoTime() - start) / 1e9);
+            return new Outcome(latencies, failures.get());
         }
     }
 }

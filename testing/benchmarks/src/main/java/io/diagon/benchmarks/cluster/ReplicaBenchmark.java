@@ -1,35 +1,51 @@
 package io.diagon.benchmarks.cluster;
 
+import io.diagon.benchmarks.Arguments;
+import io.diagon.benchmarks.Machine;
 import io.diagon.testing.LocalCluster;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
  * Measures on three data nodes how much a replica slows indexing, and how much it helps searches while one node pauses
  * repeatedly.
  */
-final class ReplicaBenchmark {
+public final class ReplicaBenchmark {
     private static final int NODES = 3;
     private static final int ROUNDS = 3;
+    private static final int SEARCHES = 1_000;
     private static final long PAUSE_MILLIS = 200;
 
     private ReplicaBenchmark() {}
 
-    static void run(BenchmarkOptions options, SyntheticDocuments documents, SearchMix mix)
-            throws IOException, InterruptedException {
+    public static void main(String[] arguments) throws IOException, InterruptedException {
+        Arguments options = Arguments.parse(
+                Map.of(
+                        "docs", "100000",
+                        "shards", "4",
+                        "rates", "10,50,100",
+                        "warm-up", "60",
+                        "seconds", "30",
+                        "seed", "42"),
+                arguments);
+        SyntheticDocuments documents = new SyntheticDocuments(options.number("docs"), options.number("seed"));
+        SearchMix mix = new SearchMix(documents, SEARCHES, options.number("seed") + 1L);
+        System.out.println(Machine.description());
         try (LocalCluster cluster = LocalCluster.startForMeasurement(NODES)) {
             Endpoint endpoint = Endpoint.of(cluster);
             BulkLoad bulk = new BulkLoad(endpoint, documents);
-            bulk.index("warm-up", options.shards(), 1);
+            bulk.index("warm-up", options.number("shards"), 1);
             endpoint.send("DELETE", "/warm-up", "");
             List<Double> ratios = new ArrayList<>();
             System.out.println("\n| documents/s without replicas | with one | ratio |\n|---|---|---|");
             for (int round = 0; round < ROUNDS; round++) {
-                double alone = bulk.index("alone", options.shards(), 0);
+                double alone = bulk.index("alone", options.number("shards"), 0);
                 endpoint.send("DELETE", "/alone", "");
-                double replicated = bulk.index("bench", options.shards(), 1);
+                double replicated = bulk.index("bench", options.number("shards"), 1);
                 ratios.add(replicated / alone);
                 System.out.printf("| %.0f | %.0f | %.2f |%n", alone, replicated, replicated / alone);
                 if (round < ROUNDS - 1) {
@@ -39,23 +55,24 @@ final class ReplicaBenchmark {
             ratios.sort(null);
             System.out.printf("%nMedian: %.2f%n%n", ratios.get(ROUNDS / 2));
             mix.check(endpoint);
-            searches(options, cluster, new Load(endpoint, mix, options.seed() + 2));
+            searches(options, cluster, new Load(endpoint, mix, options.number("seed") + 2L));
         }
     }
 
-    private static void searches(BenchmarkOptions options, LocalCluster cluster, Load load)
+    private static void searches(Arguments options, LocalCluster cluster, Load load)
             throws IOException, InterruptedException {
         long victim = cluster.processes().getOrDefault("data-node-1", -1L);
-        load.closed(2, options.warmUp());
+        load.closed(2, Duration.ofSeconds(options.number("warm-up")));
+        Duration time = Duration.ofSeconds(options.number("seconds"));
         System.out.println(
                 "| searches/s | nodes | p50 ms | p95 ms | p99 ms | max ms | failed |\n|---|---|---|---|---|---|---|");
-        for (int rate : options.rates()) {
+        for (int rate : options.numbers("rates")) {
             for (int round = 0; round < ROUNDS; round++) {
-                Load.Outcome healthy = load.open(rate, options.time());
+                Load.Outcome healthy = load.open(rate, time);
                 print(rate, "all well", healthy);
                 Pauses pauses = new Pauses(victim);
                 try {
-                    Load.Outcome paused = load.open(rate, options.time());
+                    Load.Outcome paused = load.open(rate, time);
                     print(rate, "one stands still " + PAUSE_MILLIS + " ms a second", paused);
                 } finally {
                     pauses.stop();

@@ -12,7 +12,7 @@ import java.util.Arrays;
 import java.util.Locale;
 
 /** An HTTP connection that sends prepared requests. It uses little CPU, because the servers run on the same machine. */
-final class Connection implements AutoCloseable {
+public final class Connection implements AutoCloseable {
     private static final byte[] END_OF_LINE = "\r\n".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] END_OF_HEAD = "\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
     private static final byte[] END_OF_CHUNKS = "\r\n0\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
@@ -26,7 +26,7 @@ final class Connection implements AutoCloseable {
     private int body;
     private boolean isChunked;
 
-    Connection(Endpoint server) throws IOException {
+    public Connection(Endpoint server) throws IOException {
         socket = server.connect();
         socket.setTcpNoDelay(true);
         in = socket.getInputStream();
@@ -34,7 +34,7 @@ final class Connection implements AutoCloseable {
     }
 
     /** @param authorization empty: none */
-    static byte[] request(String authorization, String method, String path, String body) {
+    public static byte[] request(String authorization, String method, String path, String body) {
         byte[] content = body.getBytes(StandardCharsets.UTF_8);
         byte[] head = (method + " " + path
                         + " HTTP/1.1" + (authorization.isEmpty() ? "" : "\r\nauthorization: " + authorization)
@@ -77,7 +77,7 @@ final class Connection implements AutoCloseable {
     }
 
     /** Like {@link #exchange}, and returns the body of the response. */
-    byte[] fetch(byte[] request) throws IOException {
+    public byte[] fetch(byte[] request) throws IOException {
         exchange(request);
         if (!isChunked) {
             return Arrays.copyOfRange(buffer, body, size);

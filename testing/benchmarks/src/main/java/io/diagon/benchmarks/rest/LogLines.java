@@ -4,14 +4,15 @@ import java.time.Instant;
 import java.util.SplittableRandom;
 
 /** Log lines as a shipper sends them: ten a second, of about 700 bytes. The same seed and number give the same line. */
-record LogLines(long seed) {
-    static final long START_MILLIS = Instant.parse("2025-01-01T00:00:00Z").toEpochMilli();
-    static final long STEP_MILLIS = 100;
-    static final int HOSTS = 5000;
+public record LogLines(long seed) {
+    public static final long START_MILLIS =
+            Instant.parse("2025-01-01T00:00:00Z").toEpochMilli();
+    public static final long STEP_MILLIS = 100;
+    public static final int HOSTS = 5000;
     static final int SERVICES = 40;
-    static final int WORDS = 20_000;
+    public static final int WORDS = 20_000;
 
-    static final String DEFINITION = """
+    public static final String DEFINITION = """
             {"settings": {"number_of_shards": 1, "number_of_replicas": 0, "codec": "best_compression",
                 "translog.durability": "async", "requests.cache.enable": false, "queries.cache.enabled": false},
              "mappings": {"dynamic_templates": [{"strings": {"match_mapping_type": "string",
@@ -22,15 +23,17 @@ record LogLines(long seed) {
     private static final String[] LEVELS = {"info", "debug", "warn", "error", "fatal"};
 
     /** A number below the bound; the chance of n is about 1 / (n + 1). */
-    static int skewed(SplittableRandom random, int bound) {
+    public static int skewed(SplittableRandom random, int bound) {
         return (int) Math.pow(bound + 1, random.nextDouble()) - 1;
     }
 
-    static String word(int rank) {
+    /** The word with this rank in the vocabulary. */
+    public static String word(int rank) {
         return Integer.toString(1296 + rank * 7, 36) + "ed";
     }
 
-    String bulk(long first, int count) {
+    /** The body of a bulk request for the lines from the number {@code first}. */
+    public String bulk(long first, int count) {
         StringBuilder out = new StringBuilder(count * 800);
         for (long number = first; number < first + count; number++) {
             append(number, out.append("{\"index\":{}}\n"));

@@ -20,7 +20,7 @@ public final class OpenSearchServer extends ProcessServer {
     }
 
     /** @param heap of each node's JVM, such as 4g */
-    static OpenSearchServer start(int nodes, String heap) throws IOException, InterruptedException {
+    public static OpenSearchServer start(int nodes, String heap) throws IOException, InterruptedException {
         return start(DISTRIBUTION, nodes, heap);
     }
 
