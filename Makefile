@@ -1,7 +1,7 @@
 CLANG_FORMAT ?= clang-format-16
 CPP := $(shell find diagon-jna/src -name '*.cpp' -o -name '*.h' 2>/dev/null)
 
-.PHONY: help docs generate run build test test-full test-arm64 dist bench bench-vectors bench-knn bench-hybrid bench-cluster bench-replicas bench-replay bench-quality bench-rest bench-logs bench-scripts bench-snapshots bench-indices images instructions coverage sanitize fuzz format check clean
+.PHONY: help docs generate run build test test-full test-arm64 spark dist bench bench-vectors bench-knn bench-hybrid bench-cluster bench-replicas bench-replay bench-quality bench-rest bench-logs bench-scripts bench-snapshots bench-indices images instructions coverage sanitize fuzz format check clean
 
 # Builds, starts a cluster and shows searches
 # RUN: --secure turns on TLS and logins
@@ -30,7 +30,7 @@ OPENSEARCH = ./mvnw -q -f testing/benchmarks/opensearch/pom.xml package
 test:
 	@$(if $(TEST),scripts/test '$(TEST)',scripts/suite)
 
-# All tests with a new seed, or only PART: units, api, cluster, stress, endurance or comparison
+# All tests with a new seed, or only PART: units, api, cluster, stress, endurance, comparison or spark
 test-full:
 	@scripts/suite full $(PART)
 
@@ -40,8 +40,12 @@ test-arm64:
 	scripts/engine Release
 	diagon-jna/test-arm64
 
+# The connector for Apache Spark, in spark/target
+spark:
+	./mvnw --quiet --file spark/pom.xml -Dmaven.test.skip package
+
 # All files of a release, in target/dist. DIST: --archive builds only the archive
-dist: build
+dist: build spark
 	scripts/prerequisites patchelf unzip zip
 	scripts/dist $(DIST)
 
@@ -158,6 +162,7 @@ generate:
 format:
 	scripts/prerequisites $(CLANG_FORMAT)
 	./mvnw spotless:apply
+	./mvnw --file spark/pom.xml spotless:apply
 	$(CLANG_FORMAT) -i $(CPP)
 
 # Checks the format, and compiles with all checks of Error Prone
@@ -171,3 +176,4 @@ check:
 # Deletes the results of builds
 clean:
 	./mvnw clean
+	rm -rf spark/target

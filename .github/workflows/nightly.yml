@@ -17,6 +17,7 @@ jobs:
           - test-full PART=stress
           - test-full PART=endurance
           - test-full PART=comparison
+          - test-full PART=spark
           - sanitize
           - fuzz
           - docs
