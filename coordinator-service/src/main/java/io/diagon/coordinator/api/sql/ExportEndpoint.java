@@ -89,7 +89,8 @@ final class ExportEndpoint implements RestEndpoint {
             try (ShardReaders readers = searches.openReaders(search);
                     ExportPages pages =
                             new ExportPages(search, readers, request.view(watcher.current()), task, breaker)) {
-                Export export = new Export(format, body, pages.indices(), request.memory());
+                Export export =
+                        new Export(format, body, pages.indices(), search.access()::masksFields, request.memory());
                 List<ShardScan.Shard> shards = pages.select(slice);
                 long count = pages.count(export.limit());
                 format.headers(count).forEach(out::header);

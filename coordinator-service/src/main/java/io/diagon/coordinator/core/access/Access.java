@@ -207,6 +207,11 @@ public record Access(
         }
     }
 
+    /** Whether the user sees hashes instead of some texts of the index. */
+    public boolean masksFields(IndexMetadata index) {
+        return !isUnrestricted() && !user.privileges().rules(index).masked().isEmpty();
+    }
+
     /** Checks a shard that is read, and returns the {@code ReadRestriction} for its requests; empty: none. */
     public ByteString restriction(ClusterState state, ShardId shard) {
         if (isUnrestricted()) {

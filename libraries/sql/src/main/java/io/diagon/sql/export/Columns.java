@@ -40,12 +40,12 @@ final class Columns {
         }
     }
 
-    Columns(Collection<IndexMetadata> indices, MemoryAccount memory) {
+    Columns(Collection<IndexMetadata> indices, boolean hasMaskedTexts, MemoryAccount memory) {
         Set<IndexMapping> seen = new HashSet<>();
         for (IndexMetadata index : indices) {
             if (seen.add(index.getMapping())) {
                 int before = fields.size();
-                add(new IndexFields(index));
+                add(new IndexFields(index), hasMaskedTexts);
                 memory.add((long) COLUMN_BYTES * (fields.size() - before), "columns");
             }
         }
@@ -54,7 +54,7 @@ final class Columns {
                 new MergedField(name.equals(IndexFields.SOURCE) ? ColumnType.JSON : ColumnType.TEXT, Set.of(), false)));
     }
 
-    private void add(IndexFields index) {
+    private void add(IndexFields index, boolean hasMaskedTexts) {
         selectable.addAll(index.selectable);
         if (!index.hasSource()) {
             unreadable.add(IndexFields.SOURCE);
@@ -63,6 +63,7 @@ final class Columns {
             FieldType mapped = index.typeOf(name);
             boolean isExact = field.origin() == Field.Origin.SOURCE_OR_DOC_VALUES
                     && mapped != FieldType.IP
+                    && !(hasMaskedTexts && typeOf(mapped, field) == ColumnType.TEXT)
                     && !index.mayBeMappedLate(field);
             fields.merge(name, new MergedField(typeOf(mapped, field), Set.of(mapped), isExact), MergedField::merge);
             if (field.origin() == Field.Origin.EXCLUDED) {

@@ -12,6 +12,7 @@ import io.diagon.sql.value.Values;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Streams the matches of shards as rows, one shard after the other. It serves one request, on one thread. */
@@ -27,15 +28,21 @@ public final class Export {
     /**
      * @param body has the members {@code fields}, {@code arrays} and {@code size}
      * @param indices of all slices, as the user sees them
+     * @param isMasked whether an index shows hashes of texts to the user, which no query finds
      */
-    public Export(ExportFormat format, Json body, Collection<IndexMetadata> indices, MemoryAccount memory) {
+    public Export(
+            ExportFormat format,
+            Json body,
+            Collection<IndexMetadata> indices,
+            Predicate<IndexMetadata> isMasked,
+            MemoryAccount memory) {
         this.format = format;
         this.memory = memory;
         limit = body.find("size").map(Json::asLong).orElse(Long.MAX_VALUE);
         if (limit < 0) {
             throw SearchException.invalid("[size] cannot be negative [" + limit + "]");
         }
-        columns = new Columns(indices, memory)
+        columns = new Columns(indices, indices.stream().anyMatch(isMasked), memory)
                 .select(
                         body.find("fields")
                                 .map(Export::names)
