@@ -59,6 +59,7 @@ final class BulkLines {
         }
         ObjectNode action = Client.JSON.createObjectNode().put(ID, id.toString());
         document.remove(ID);
+        document.remove("_index");
         Optional.ofNullable(document.remove(ROUTING)).ifPresent(routing -> action.put("routing", routing.toString()));
         return "{\"" + operation + "\":" + action + "}\n" + Client.JSON.writeValueAsString(document) + "\n";
     }

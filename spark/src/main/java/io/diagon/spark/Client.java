@@ -15,6 +15,7 @@ import java.security.KeyStore;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
+import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -39,6 +40,7 @@ final class Client {
     private static final int MAX_ERROR_BYTES = 4096;
 
     private final Options options;
+    private final Duration silence;
     private final SSLSocketFactory tls;
     private final AtomicInteger nextUrl =
             new AtomicInteger(ThreadLocalRandom.current().nextInt());
@@ -49,6 +51,12 @@ final class Client {
     }
 
     Client(Options options) {
+        this(options, options.timeout());
+    }
+
+    /** @param silence the longest one of a response */
+    Client(Options options, Duration silence) {
+        this.silence = silence;
         this.options = options;
         tls = options.authorities().isEmpty()
                 ? HttpsURLConnection.getDefaultSSLSocketFactory()
@@ -98,7 +106,7 @@ final class Client {
             https.setSSLSocketFactory(tls);
         }
         http.setConnectTimeout(CONNECT_MILLIS);
-        http.setReadTimeout(Math.toIntExact(options.timeout().toMillis()));
+        http.setReadTimeout(Math.toIntExact(silence.toMillis()));
         http.setInstanceFollowRedirects(false);
         http.setRequestMethod(method);
         http.setRequestProperty("Accept", "*/*");

@@ -95,7 +95,8 @@ record Options(
         try {
             JsonNode query = Client.JSON.readTree(text);
             // Each slice, and each repetition of its task, would have another time.
-            if (query.findValues("range").toString().matches(".*:\"now[-+/\"].*")) {
+            if (text.matches("(?s).*\\bnow([-+]\\d+|/)[yMwdhHms]\\b.*")
+                    || query.findValues("range").toString().matches(".*:\"now[-+/\"].*")) {
                 throw new IllegalArgumentException("the option [query] has [now]; filter by current_timestamp()");
             }
             return query;

@@ -5,11 +5,13 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import java.io.IOException;
 import java.io.Serializable;
 import java.lang.ref.Cleaner;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -22,6 +24,13 @@ record PointInTime(String id, int shards) implements Serializable {
     /** After a crash of the driver, the point in time stays this long. */
     private static final String KEEP_ALIVE = "10m";
 
+    /** A silent coordinator must not delay the renewal of other points in time. */
+    private static final Duration BACKGROUND_TIMEOUT = Duration.ofSeconds(10);
+
+    /** An idle driver collects no garbage, but all users share the 300 readers of a data node. */
+    private static final int SHARDS_BETWEEN_COLLECTIONS = 50;
+
+    private static final AtomicInteger OPENED_SHARDS = new AtomicInteger();
     private static final Logger LOG = LoggerFactory.getLogger(PointInTime.class);
     private static final Cleaner CLEANER = Cleaner.create();
     /** The client of each open id. */
@@ -33,7 +42,7 @@ record PointInTime(String id, int shards) implements Serializable {
                     thread.setDaemon(true);
                     return thread;
                 })
-                .scheduleWithFixedDelay(() -> OPEN.forEach(PointInTime::renew), 1, 1, TimeUnit.MINUTES);
+                .scheduleWithFixedDelay(PointInTime::renewAll, 1, 1, TimeUnit.MINUTES);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> OPEN.forEach(PointInTime::close)));
     }
 
@@ -54,8 +63,10 @@ record PointInTime(String id, int shards) implements Serializable {
         String id = response.required("pit_id").asText();
         PointInTime opened =
                 new PointInTime(id, response.requiredAt("/_shards/total").asInt());
-        OPEN.put(id, client);
-        CLEANER.register(opened, () -> close(id, client));
+        Client background = new Client(options, BACKGROUND_TIMEOUT);
+        OPEN.put(id, background);
+        OPENED_SHARDS.addAndGet(opened.shards);
+        CLEANER.register(opened, () -> close(id, background));
         return opened;
     }
 
@@ -68,8 +79,13 @@ record PointInTime(String id, int shards) implements Serializable {
         return Client.JSON.createObjectNode().putPOJO("pit", Map.of("id", id, "keep_alive", KEEP_ALIVE));
     }
 
-    private static void renew(String id, Client client) {
-        send(client, "POST", "/_search", newBody(id).put("size", 0));
+    private static void renewAll() {
+        OPEN.forEach(
+                (id, client) -> send(client, "POST", "/_search", newBody(id).put("size", 0)));
+        if (OPENED_SHARDS.get() >= SHARDS_BETWEEN_COLLECTIONS) {
+            OPENED_SHARDS.set(0);
+            System.gc();
+        }
     }
 
     private static void close(String id, Client client) {

@@ -3,12 +3,16 @@ package io.diagon.spark;
 import java.io.IOException;
 import org.apache.spark.sql.catalyst.InternalRow;
 import org.apache.spark.sql.connector.read.PartitionReader;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Reads one slice. A coordinator drops a reader that pauses, as a task does behind slow work. The reader then asks
  * again and skips the rows that it has, because a point in time repeats them in the same order.
  */
 final class SliceReader implements PartitionReader<InternalRow> {
+    private static final Logger LOG = LoggerFactory.getLogger(SliceReader.class);
+
     private final ExportRequest request;
     private ExportStream stream;
     private long rowsToSkip;
@@ -39,6 +43,7 @@ final class SliceReader implements PartitionReader<InternalRow> {
         if (stream.position() <= rowsToSkip) {
             throw broken;
         }
+        LOG.warn("Reading a slice again, which costs less with more slices: {}", broken.getMessage());
         rowsToSkip = stream.position();
         ExportStream next = request.open();
         try (ExportStream last = stream) {
