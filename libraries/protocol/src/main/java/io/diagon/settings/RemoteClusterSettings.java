@@ -1,7 +1,6 @@
 package io.diagon.settings;
 
 import io.diagon.error.SearchException;
-import io.diagon.index.Wildcards;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -66,23 +65,6 @@ public record RemoteClusterSettings(boolean isProxy, List<String> addresses, boo
 
     static Stream<Matcher> names(Map<String, String> settings) {
         return settings.keySet().stream().map(NAMES::matcher).filter(Matcher::matches);
-    }
-
-    /** The remote clusters of a name such as {@code eu-*:logs}; empty: the name is local. */
-    public static List<String> clustersOf(String name, Map<String, String> settings) {
-        int colon = name.indexOf(':');
-        return colon < 0 || colon == name.length() - 1
-                ? List.of()
-                : all(settings).keySet().stream()
-                        .filter(cluster -> Wildcards.matches(name.substring(0, colon), cluster))
-                        .toList();
-    }
-
-    /** Whether the index expression names a remote cluster. */
-    public static boolean isRemote(String expression, Map<String, String> settings) {
-        return expression.indexOf(':') >= 0
-                && Stream.of(expression.split(",", -1))
-                        .anyMatch(name -> !clustersOf(name, settings).isEmpty());
     }
 
     static void checkTogether(Set<String> changed, Map<String, String> all) {

@@ -4,11 +4,11 @@ import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.index.RemoteNames;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.search.SearchContext;
-import io.diagon.settings.RemoteClusterSettings;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -107,7 +107,7 @@ public record Access(
                     && !name.equals("_all")
                     && !name.startsWith("-")
                     && !Wildcards.isPattern(name)
-                    && !(action.takesRemoteNames() && RemoteClusterSettings.isRemote(name, state.settings()))) {
+                    && !(action.takesRemoteNames() && RemoteNames.isRemote(name, state.settings()))) {
                 checkName(state, name);
             }
         }

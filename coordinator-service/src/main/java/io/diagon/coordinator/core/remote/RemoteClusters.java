@@ -9,6 +9,7 @@ import io.diagon.coordinator.core.search.model.Caller;
 import io.diagon.dsl.format.DateMathNames;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.index.RemoteNames;
 import io.diagon.memory.CurrentUser;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.remote.RemoteRequest;
@@ -85,15 +86,14 @@ public final class RemoteClusters implements AutoCloseable {
 
     /** Whether the index expression names a remote cluster. */
     public boolean isRemote(String expression) {
-        return RemoteClusterSettings.isRemote(expression, state.get().settings());
+        return RemoteNames.isRemote(expression, state.get().settings());
     }
 
     /** Returns a copy of the request for each cluster that it names, with its indices. The local cluster is first. */
     public List<RemoteRequest> split(RemoteRequest request) {
         SortedMap<String, List<String>> names = new TreeMap<>();
         for (String name : request.getIndices().split(",", -1)) {
-            List<String> clusters =
-                    RemoteClusterSettings.clustersOf(name, state.get().settings());
+            List<String> clusters = RemoteNames.clustersOf(name, state.get().settings());
             String index = clusters.isEmpty()
                     ? name
                     : DateMathNames.resolve(name.substring(name.indexOf(':') + 1), System.currentTimeMillis());

@@ -25,13 +25,13 @@ import io.diagon.dsl.search.SearchBodyParser;
 import io.diagon.error.Attempt;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.index.RemoteNames;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.settings.ClusterSettings;
 import io.diagon.settings.IndexSettings;
-import io.diagon.settings.RemoteClusterSettings;
 import io.diagon.settings.RequestSettings;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -78,7 +78,7 @@ final class SearchRequestBuilder {
         if (pit && !expression.isEmpty()) {
             throw indicesWithPointInTime();
         }
-        if (RemoteClusterSettings.isRemote(expression, whole.settings())) {
+        if (RemoteNames.isRemote(expression, whole.settings())) {
             throw SearchException.invalid("this API does not support remote indices [" + expression + "]");
         }
         requireKnown(now);
