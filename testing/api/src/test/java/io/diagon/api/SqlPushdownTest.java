@@ -89,7 +89,7 @@ class SqlPushdownTest extends SharedClusterTest {
                         "SELECT sum(crc32(wide) + n) FROM large WHERE n > 100",
                         "SELECT skewed, count(*), sum(n) FROM large GROUP BY 1 ORDER BY 2 DESC LIMIT 3",
                         "SELECT routed, count(DISTINCT n) FROM large GROUP BY 1 ORDER BY 2 DESC LIMIT 3",
-                        "SELECT sum(c), count(*) FROM (SELECT count(DISTINCT n) AS c FROM large GROUP BY wide) t",
+                        "SELECT sum(c), count(*) FROM (SELECT count(DISTINCT wide) c FROM large GROUP BY three, n) t",
                         "SELECT three, n % 7001, count(*) FROM large GROUP BY 1, 2 ORDER BY 3 DESC, 2, 1 LIMIT 9",
                         "source=large | sort - n | dedup wide | stats count(), sum(n)",
                         "source=large | sort - n | eval k = n % 5 | dedup 2 k | fields n",
@@ -115,6 +115,7 @@ class SqlPushdownTest extends SharedClusterTest {
         List<List<String>> pushed = answers(queries, true);
         send("PUT", "/_cluster/settings", "{\"transient\": {\"*\": null}}");
         List<List<String>> computed = answers(queries, false);
+        send("PUT", "/_cluster/settings", "{\"transient\": {\"*\": null}}");
         assertThat(IntStream.range(0, queries.size())
                         .filter(i -> !RandomSql.areEqual(pushed.get(i), computed.get(i)))
                         .limit(10)

@@ -27,6 +27,9 @@ record FirstRows(Operator input, Function<UnaryOperator<Operator>, Operator> pla
     /** A page of hits with their sources. */
     private static final int ROWS_BETWEEN_CHECKS = 1000;
 
+    /** The plain plan may read this many rows for each one of the limit, or of a page. */
+    private static final long READS_OF_A_ROW = 20;
+
     @Override
     public void run(Execution execution, Predicate<Object[]> sink) {
         if (limit <= MAX_LIMIT && tryPlain(execution, sink)) {
@@ -47,32 +50,35 @@ record FirstRows(Operator input, Function<UnaryOperator<Operator>, Operator> pla
         }
     }
 
-    /** The engine reads all matches, but {@code dedup id | head} needs few. So this reads on while most rows pass. */
+    /** The engine reads all matches, but {@code dedup id | head} needs few. So this reads while the end is near. */
     private boolean tryPlain(Execution execution, Predicate<Object[]> sink) {
         List<Object[]> result = new ArrayList<>();
         boolean[] hasStopped = {false};
         try (RequestMemory memory = execution.cluster().memory().part()) {
             MemoryAccount account = memory.inSteps();
-            plain.apply(rows -> new WhileMostPass(rows, result, () -> hasStopped[0] = true))
+            plain.apply(rows -> new WhileEndIsNear(rows, result, limit, () -> hasStopped[0] = true))
                     .run(execution, row -> {
                         account.add(Values.bytes(row), "first rows");
                         return result.add(row) && result.size() < limit;
                     });
-        }
-        if (!hasStopped[0]) {
-            Operator.emit(execution, result, sink);
+            if (!hasStopped[0]) {
+                Operator.emit(execution, result, sink);
+            }
         }
         return !hasStopped[0];
     }
 
-    private record WhileMostPass(Operator input, List<Object[]> passed, Runnable onStop) implements Operator.Unary {
+    private record WhileEndIsNear(Operator input, List<Object[]> passed, int limit, Runnable onStop)
+            implements Operator.Unary {
         @Override
         public void run(Execution execution, Predicate<Object[]> sink) {
             int[] read = {0};
             int[] passedBefore = {0};
             input.run(execution, row -> {
                 if (++read[0] % ROWS_BETWEEN_CHECKS == 0) {
-                    if (passed.size() - passedBefore[0] < ROWS_BETWEEN_CHECKS / 2) {
+                    long checksLeft =
+                            (READS_OF_A_ROW * Math.max(limit, ROWS_BETWEEN_CHECKS) - read[0]) / ROWS_BETWEEN_CHECKS;
+                    if (passed.size() + checksLeft * (passed.size() - passedBefore[0]) < limit) {
                         onStop.run();
                         return false;
                     }

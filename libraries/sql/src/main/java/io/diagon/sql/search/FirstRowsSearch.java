@@ -70,6 +70,7 @@ public final class FirstRowsSearch {
                 : new Conditions(search).translate(exemption, true).orElse(null);
         if (search.pushdown() == Pushdown.NONE
                 || !search.table().isUpgraded()
+                || (order.size() + 1L) * Long.BYTES * rows > search.table().maxBytesOfAShard()
                 || (exempt == null && !exemption.isAlwaysFalse())
                 || RelOptUtil.InputFinder.bits(read, null).stream()
                         .anyMatch(i -> search.table().fields().get(i).origin() == Field.Origin.SOURCE_WITH_NULLS)

@@ -81,8 +81,10 @@ final class GroupMerge {
                 .mapToLong(ShardTables::getGroups)
                 .average()
                 .orElse(0);
+        boolean needsKeyOrder =
+                table.getGroupPartition().equals(Partitions.ALL) && groups <= HashAggregate.MAX_SORTED_GROUPS;
         return !plan.request().hasDistinct()
-                || (table.hasGroupPartition() && groups * KEPT_BYTES > table.getMaxBytes());
+                || (table.hasGroupPartition() && !needsKeyOrder && groups * KEPT_BYTES > table.getMaxBytes());
     }
 
     private int size(GroupBatch batch) {
