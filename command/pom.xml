@@ -39,7 +39,7 @@
       <version>${arrow.version}</version>
       <scope>runtime</scope>
     </dependency>
-    <!-- ParquetFile compresses with Aircompressor, so the native codecs and their pool stay out -->
+    <!-- ParquetZstd compresses with Aircompressor, so the native codecs and their pool stay out -->
     <dependency>
       <groupId>org.apache.parquet</groupId>
       <artifactId>parquet-hadoop</artifactId>
@@ -58,6 +58,11 @@
           <artifactId>*</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.airlift</groupId>
+      <artifactId>aircompressor</artifactId>
+      <version>2.0.2</version>
     </dependency>
     <!-- Only the compiler needs it, for signatures of Parquet -->
     <dependency>

@@ -85,17 +85,15 @@ final class ExportEndpoint implements RestEndpoint {
                 null);
         SearchRequest search = searches.prepare(request.newCaller(), indices, new Source(body), options)
                 .withCancellation(task.cancellation());
+        ShardReaders readers = searches.openReaders(search);
+        ExportPages pages = new ExportPages(search, readers, request.view(watcher.current()), task, breaker);
+        request.memory().onClose(pages::close);
+        Export export = new Export(format, body, pages.indices(), search.access()::masksFields, request.memory());
+        List<ShardScan.Shard> shards = pages.select(slice);
+        long count = pages.count(export.limit());
         return new RestResponse.StreamResponse(task::isCancelled, out -> {
-            try (ShardReaders readers = searches.openReaders(search);
-                    ExportPages pages =
-                            new ExportPages(search, readers, request.view(watcher.current()), task, breaker)) {
-                Export export =
-                        new Export(format, body, pages.indices(), search.access()::masksFields, request.memory());
-                List<ShardScan.Shard> shards = pages.select(slice);
-                long count = pages.count(export.limit());
-                format.headers(count).forEach(out::header);
-                export.send(shards, count, out::send);
-            }
+            format.headers(count).forEach(out::header);
+            export.send(shards, count, out::send);
         });
     }
 

@@ -121,8 +121,13 @@ final class ExportPages implements AutoCloseable {
                 .until(
                         () -> attempt(body.build(), shards),
                         _ -> true,
-                        failure -> failure instanceof SearchException known
-                                && known.code() == ErrorCode.REJECTED_EXECUTION);
+                        failure ->
+                                failure instanceof SearchException known && isTransient(known.code(), shard.getSize()));
+    }
+
+    /** A page of several hits may be too large itself, so the scan asks for a smaller one at once. */
+    private static boolean isTransient(ErrorCode code, int hits) {
+        return code == ErrorCode.REJECTED_EXECUTION || (code == ErrorCode.CIRCUIT_BREAKING && hits <= 1);
     }
 
     private Cluster.Page attempt(SearchBody body, List<SearchContext.Reader> shards) {

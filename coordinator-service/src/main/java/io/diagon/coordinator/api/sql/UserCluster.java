@@ -206,7 +206,6 @@ final class UserCluster implements Cluster, AutoCloseable {
     }
 
     static Page page(SearchResponse response, String scrollId, RequestMemory pageMemory) {
-
         List<Hit> hits = response.hits().hits().stream()
                 .map(hit -> new Hit(
                         hit.shardResult().shard().id().getIndexName(), hit.score(), hit.document(), hit.sortKey()))

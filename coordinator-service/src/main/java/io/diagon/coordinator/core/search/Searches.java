@@ -114,7 +114,7 @@ public final class Searches {
         return new PinnedReaders(state, pointsInTime, phases, opensIdleShards, keepAlive.toMillis());
     }
 
-    /** Holds the point in time of the search, or opens one. The caller closes the result. */
+    /** Holds the point in time of the search, or opens one, until its request is answered. */
     public ShardReaders openReaders(SearchRequest search) {
         return new ShardReaders(pointsInTime, phases, contexts, search);
     }

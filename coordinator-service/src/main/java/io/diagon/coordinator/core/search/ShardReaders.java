@@ -1,7 +1,6 @@
 package io.diagon.coordinator.core.search;
 
 import com.google.protobuf.ByteString;
-import io.diagon.coordinator.core.search.fanout.PlannedShard;
 import io.diagon.coordinator.core.search.model.SearchRequest;
 import io.diagon.coordinator.core.search.model.SearchResponse;
 import io.diagon.coordinator.core.search.phase.ReaderRenewal;
@@ -13,25 +12,27 @@ import java.util.List;
  * A point in time whose shards are searched separately: that of the user, or else one that ends with the request. No
  * reader expires while it waits for its turn.
  */
-public final class ShardReaders implements AutoCloseable {
+public final class ShardReaders {
     private final PointsInTime pointsInTime;
     private final SearchPhases phases;
     private final SearchContext context;
-    private final boolean endsWithRequest;
-    private final ReaderRenewal.HeldReaders held;
 
     ShardReaders(PointsInTime pointsInTime, SearchPhases phases, SearchContexts contexts, SearchRequest search) {
         this.pointsInTime = pointsInTime;
         this.phases = phases;
-        endsWithRequest = search.body().getPitId().isEmpty();
+        boolean endsWithRequest = search.body().getPitId().isEmpty();
         context = endsWithRequest
                 ? pointsInTime
                         .open(phases.plan(search), pointsInTime.defaultKeepAliveMillis(), ByteString.EMPTY, true)
                         .context()
                 : contexts.decode(search.body().getPitId(), SearchContexts.Kind.POINT_IN_TIME);
-        List<PlannedShard> permitted = pointsInTime.plan(search, context).shards();
-        held = phases.renewal().hold();
-        permitted.forEach(held::add);
+        ReaderRenewal.HeldReaders held = phases.renewal().hold();
+        search.memory().onClose(held::close);
+        if (endsWithRequest) {
+            // A slow node must not delay the release of the memory.
+            search.memory().onClose(() -> Thread.startVirtualThread(() -> pointsInTime.close(List.of(context))));
+        }
+        pointsInTime.plan(search, context).shards().forEach(held::add);
     }
 
     /** Every request on a point in time gets the same order. */
@@ -44,13 +45,5 @@ public final class ShardReaders implements AutoCloseable {
         SearchContext part =
                 context.toBuilder().clearReaders().addAllReaders(readers).build();
         return phases.start(search, each -> pointsInTime.plan(each, part)).finish();
-    }
-
-    @Override
-    public void close() {
-        held.close();
-        if (endsWithRequest) {
-            pointsInTime.close(List.of(context));
-        }
     }
 }

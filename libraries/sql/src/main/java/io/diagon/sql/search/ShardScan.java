@@ -134,14 +134,17 @@ public final class ShardScan {
                 .anyMatch(field -> field.type() == Type.STRUCT || field.name().equals("_source"))) {
             fetch.setSource(true).clearSourceFilter();
         }
+        HitValues values = new HitValues(_ -> SourceReader.of(shard.index().getMapping()), fields);
         long size = FIRST_HITS;
         for (long from = start; rows < maxRows; ) {
             size = Longs.min(size, maxRows - rows, Scan.PAGE, IndexSettings.MAX_RESULT_WINDOW.in(settings));
             SearchBody.Builder body = range(from, end).setFetch(fetch);
             body.getShardBuilder().setSize((int) size).addSortBuilder().setDoc(true);
             Cluster.Page page;
+            long bytes;
             try {
                 page = shard.searcher.apply(body);
+                bytes = reserve(page);
             } catch (SearchException failure) {
                 if (failure.code() != ErrorCode.CIRCUIT_BREAKING || size == 1) {
                     throw failure;
@@ -149,7 +152,8 @@ public final class ShardScan {
                 size = Math.ceilDiv(size, 8); // these documents may be much larger than those before
                 continue;
             }
-            long bytes = emit(page);
+            page.hits().forEach(hit -> sink.accept(values.row(hit)));
+            rows += page.hits().size();
             if (page.hits().size() < size) {
                 return;
             }
@@ -162,15 +166,13 @@ public final class ShardScan {
     }
 
     /** Returns the bytes of the hits. */
-    private long emit(Cluster.Page page) {
+    private long reserve(Cluster.Page page) {
         LongSummaryStatistics bytes = page.hits().stream()
                 .mapToLong(hit -> hit.document().getSerializedSize())
                 .summaryStatistics();
         boolean parses = fields.stream().anyMatch(field -> field.origin() != Field.Origin.HIT);
         page.memory().add(bytes.getSum() + (parses ? PARSED_FACTOR : 2) * Math.max(0, bytes.getMax()), "hits");
-        HitValues values = new HitValues(_ -> SourceReader.of(shard.index().getMapping()), fields);
-        page.hits().forEach(hit -> sink.accept(values.row(hit)));
-        rows += bytes.getCount();
+
         return bytes.getSum();
     }
 }
