@@ -89,7 +89,7 @@ differences:
   reduce-phases:
     case: '`num_reduce_phases`'
     opensearch: also counts merges of hits
-    diagon: counts merges of aggregations
+    diagon: counts the full batches of aggregations on the coordinator
     why: engine
     request: POST /sharded/_search?batched_reduce_size=2
     body: {"_source": false}

@@ -43,7 +43,11 @@ class ReplayBenchmark {
     void measure() throws IOException {
         try (LocalCluster cluster = LocalCluster.startForMeasurement(1);
                 ReplayingNodes nodes = new ReplayingNodes(fill(cluster), cluster.grpcPort("data-node-0"));
-                CoordinatorProcess coordinator = new CoordinatorProcess(nodes.state(NODES), List.of("-Xmx512m"))) {
+                CoordinatorProcess coordinator = new CoordinatorProcess(
+                        nodes.state(NODES),
+                        List.of("-Xmx512m"),
+                        "--logging.level.root=warn",
+                        "--diagon.search.node.unresponsive-after=1m")) {
             System.out.println(
                     "| Search | ms | ms of CPU | MB allocated | peak MB of the process |\n|---|---:|---:|---:|---:|");
             for (String line : SEARCHES.lines().toList()) {

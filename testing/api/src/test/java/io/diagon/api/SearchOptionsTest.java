@@ -215,7 +215,7 @@ class SearchOptionsTest extends SharedClusterTest {
                   "page": {"composite": {"sources": [{"n": {"terms": {"field": "n"}}}]}},
                   "widths": {"variable_width_histogram": {"field": "n", "buckets": 3}},
                   "low": {"filter": {"term": {"k": "a"}}, "aggs": {
-                    "s": {"significant_terms": {"field": "k.keyword"}}, "top": {"top_hits": {"from": 1}},
+                    "s": {"significant_terms": {"field": "k.keyword"}},
                     "p": {"percentiles": {"field": "n"}}, "hdr": {"percentiles": {"field": "n", "hdr": {}}}}},
                   "m": {"terms": {"field": "n", "min_doc_count": 2, "order": {"_key": "desc"}}}}}""";
         String path = "/batched/_search?filter_path=num_reduce_phases,aggregations";

@@ -9,6 +9,8 @@ import io.diagon.dsl.EncodedFields;
 import io.diagon.dsl.reduce.PartialReduce;
 import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
+import io.diagon.memory.FairShare;
+import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.node.NodeQueryRequest;
@@ -35,20 +37,24 @@ final class NodeReduce {
 
     private static final int MANY_SHARDS = 16;
 
+    /** All merges together take only a part of the request breaker, because other searches fail without memory. */
+    private static final RequestBreaker MERGES =
+            new RequestBreaker(() -> Runtime.getRuntime().maxMemory() / 6);
+
     private final NodeQueryRequest request;
     private final ResponseMemory memory;
-    private final BooleanSupplier hasEnded;
+    private final BooleanSupplier isLate;
     private final Thread eventLoop = Thread.currentThread();
 
     /**
      * Must be called by the thread that has received the request.
      *
-     * @param hasEnded whether the request is cancelled, or its time is up
+     * @param isLate whether the request is cancelled, or may time out during a merge
      */
-    NodeReduce(NodeQueryRequest request, ResponseMemory memory, BooleanSupplier hasEnded) {
+    NodeReduce(NodeQueryRequest request, ResponseMemory memory, BooleanSupplier isLate) {
         this.request = request;
         this.memory = memory;
-        this.hasEnded = hasEnded;
+        this.isLate = isLate;
     }
 
     /** Merges on the thread of the last shard, or in the pool if that is the event loop. */
@@ -58,14 +64,13 @@ final class NodeReduce {
                 && (shards >= MANY_SHARDS || (shards >= MIN_SHARDS && response.getSerializedSize() >= MIN_BYTES));
         try {
             List<Aggregation> aggregations = pays ? aggregations() : List.of();
-            if (aggregations.isEmpty()) {
+            boolean needsThread = Thread.currentThread().equals(eventLoop);
+            if (!PartialReduce.paysEarly(aggregations) || (needsThread && pool.queued() > 0)) {
                 return CompletableFuture.completedFuture(response);
             }
             return CompletableFuture.supplyAsync(
                     () -> merge(aggregations, response),
-                    Thread.currentThread().equals(eventLoop)
-                            ? task -> CurrentUser.run(request.getUser(), () -> pool.execute(task))
-                            : Runnable::run);
+                    needsThread ? task -> CurrentUser.run(request.getUser(), () -> pool.execute(task)) : Runnable::run);
         } catch (IOException | SearchException tooDeepOrRejected) {
             return CompletableFuture.completedFuture(response);
         }
@@ -82,12 +87,16 @@ final class NodeReduce {
     }
 
     private NodeResponse merge(List<Aggregation> aggregations, NodeResponse response) {
-        try (RequestMemory work = memory.part()) {
-            PartialReduce reduce = new PartialReduce(aggregations, work);
+        try (RequestMemory work = memory.part();
+                RequestMemory share = MERGES.open(FairShare.NO_USER)) {
+            PartialReduce reduce = new PartialReduce(aggregations, (bytes, label) -> {
+                share.add(bytes, label);
+                work.add(bytes, label);
+            });
             NodeResponse.Builder combined = response.toBuilder().setIsCombined(true);
             ShardResult.Builder first = null;
             for (ShardResult.Builder result : combined.getResultsBuilderList()) {
-                if (!reduce.canShrink() || hasEnded.getAsBoolean()) {
+                if (isLate.getAsBoolean()) {
                     return response;
                 }
                 List<ByteString> partials = new ArrayList<>();

@@ -151,7 +151,7 @@ public final class QueryPhase {
                         : queries.stream()
                                 .sorted(Comparator.comparing(query -> query.target, shared.bound.order()))
                                 .toList());
-        NodeReduce reduce = new NodeReduce(request, memory, shared::hasEnded);
+        NodeReduce reduce = new NodeReduce(request, memory, shared::endsSoon);
         return CompletableFuture.allOf(results).thenCompose(all -> {
             NodeResponse.Builder response =
                     NodeResponse.newBuilder().setQueueSize(pool.queued()).setIsCombined(request.hasHitWindow());
@@ -205,6 +205,10 @@ public final class QueryPhase {
 
         boolean expired(long now) {
             return limited() && now - deadlineNanos >= 0;
+        }
+
+        boolean endsSoon() {
+            return cancellation.cancelled() || expired(System.nanoTime() + TimeUnit.SECONDS.toNanos(1));
         }
 
         boolean hasEnded() {

@@ -66,10 +66,10 @@ class NodeReduceTest {
         assertThat(reduce(1 << 20, false)).isEqualTo(shards.build());
     }
 
-    private NodeResponse reduce(long limitBytes, boolean hasEnded) {
+    private NodeResponse reduce(long limitBytes, boolean isLate) {
         try (WorkerPool pool = new WorkerPool("search", 1, 1)) {
             ResponseMemory memory = new ResponseMemory(new RequestBreaker(() -> limitBytes).open());
-            return new NodeReduce(request.build(), memory, () -> hasEnded)
+            return new NodeReduce(request.build(), memory, () -> isLate)
                     .start(shards.build(), pool)
                     .join();
         }

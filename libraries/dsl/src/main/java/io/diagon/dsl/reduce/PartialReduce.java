@@ -28,6 +28,7 @@ public final class PartialReduce {
     private final List<Aggregation> aggregations;
     private final MemoryAccount memory;
     private final boolean hasTable;
+    private final boolean paysEarly;
     private final List<Result> results = new ArrayList<>();
     private long heldBytes;
     private long paidBytes;
@@ -39,11 +40,22 @@ public final class PartialReduce {
         this.aggregations = aggregations;
         this.memory = memory.inSteps();
         this.hasTable = !aggregations.isEmpty() && aggregations.getFirst().hasTable();
+        this.paysEarly = paysEarly(aggregations);
     }
 
-    /** Whether a merge can make the results smaller. */
-    public boolean canShrink() {
-        return !aggregations.isEmpty() && !hasTable;
+    /** Whether a merge of some shards makes their results smaller, and leaves the response as it is. */
+    public static boolean paysEarly(List<Aggregation> aggregations) {
+        return !aggregations.isEmpty()
+                && !aggregations.stream().allMatch(each -> each.hasTable() || each.hasAutoHistogram())
+                && !dependsOnShardOrder(aggregations);
+    }
+
+    /** Equal hits, and the states of scripts, are in the order of their shards. A merged result has lost it. */
+    private static boolean dependsOnShardOrder(List<Aggregation> aggregations) {
+        return aggregations.stream()
+                .anyMatch(each -> each.hasTopHits()
+                        || each.hasScriptedMetric()
+                        || dependsOnShardOrder(each.getSubAggregationsList()));
     }
 
     /**
@@ -53,7 +65,7 @@ public final class PartialReduce {
      * @param partials in the order of the request
      */
     public void add(int ordinal, List<ByteString> partials) {
-        if (canShrink() && results.size() >= MIN_BATCH && heldBytes >= Math.max(BATCH_BYTES, 2 * mergedBytes)) {
+        if (paysEarly && results.size() >= MIN_BATCH && heldBytes >= Math.max(BATCH_BYTES, 2 * mergedBytes)) {
             merge();
         }
         results.add(new Result(ordinal, partials));

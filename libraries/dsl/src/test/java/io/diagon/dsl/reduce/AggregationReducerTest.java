@@ -261,6 +261,13 @@ class AggregationReducerTest {
     }
 
     @Test
+    void topHitsWaitForAllShards() {
+        Aggregation.Builder withHits = terms(1).toBuilder();
+        withHits.addSubAggregationsBuilder().setTopHits(ByteString.EMPTY);
+        assertThat(PartialReduce.paysEarly(List.of(terms(1), withHits.build()))).isFalse();
+    }
+
+    @Test
     void manyLargeResultsMergeWithinBoundedMemory() {
         PartialReduce reduce = new PartialReduce(List.of(terms(1)), MemoryAccount.upTo(40 << 20));
         ByteString shard = terms(Map.of("a".repeat(100_000), 1L), 0, 0).toByteString();

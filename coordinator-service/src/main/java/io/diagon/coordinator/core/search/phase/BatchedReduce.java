@@ -8,6 +8,7 @@ import io.diagon.coordinator.core.search.model.SearchPlan;
 import io.diagon.coordinator.core.search.model.ShardQueryResult;
 import io.diagon.dsl.reduce.PartialReduce;
 import io.diagon.memory.MemoryAccount;
+import io.diagon.protocol.aggregation.Aggregation;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
@@ -20,6 +21,7 @@ import java.util.Map;
 final class BatchedReduce {
     private final int batchSize;
     private final MemoryAccount memory;
+    private final List<Aggregation> aggregations;
     private final PartialReduce reduce;
     /** By ordinal. */
     private final BitSet asked = new BitSet();
@@ -33,8 +35,8 @@ final class BatchedReduce {
     BatchedReduce(SearchPlan plan) {
         memory = plan.request().memory().inSteps();
         batchSize = plan.request().options().fanOut().batchedReduceSize();
-        reduce = new PartialReduce(
-                plan.body().getShard().getAggregationsList(), plan.request().memory());
+        aggregations = plan.body().getShard().getAggregationsList();
+        reduce = new PartialReduce(aggregations, plan.request().memory());
     }
 
     /**
@@ -69,7 +71,7 @@ final class BatchedReduce {
         if (partials.isEmpty()) {
             return;
         }
-        if (reduce.canShrink() && reduce.size() == batchSize) {
+        if (reduce.size() == batchSize && PartialReduce.paysEarly(aggregations)) {
             reduce.merge();
             phases++;
         }
