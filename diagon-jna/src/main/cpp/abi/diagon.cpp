@@ -280,7 +280,7 @@ int32_t diagon_describe_commit(const uint8_t* path, int64_t path_length, diagon_
   return guarded([&] { write_response(diagon::describe_commit(std::string(view(path, path_length))), out); });
 }
 
-int32_t diagon_may_match(const uint8_t* request, int64_t request_length, diagon_buffer* out) noexcept {
+int32_t diagon_wanted_time_range(const uint8_t* request, int64_t request_length, diagon_buffer* out) noexcept {
   return guarded_read(
       [&] { write_response(diagon::wanted_time_range(decode<MayMatchRequest>(request, request_length)), out); });
 }

@@ -17,7 +17,7 @@
 #define DIAGON_API __attribute__((visibility("default")))
 #define DIAGON_OK 0
 /* Changes whenever the signature or the meaning of a function changes. */
-#define DIAGON_ABI_VERSION 18
+#define DIAGON_ABI_VERSION 19
 
 #ifdef __cplusplus
 extern "C" {
@@ -127,7 +127,8 @@ DIAGON_API int32_t diagon_combine(const uint8_t* request, int64_t request_length
 /* The path of a directory -> a ShardView with the names and the locations of the segments in its commit */
 DIAGON_API int32_t diagon_describe_commit(const uint8_t* path, int64_t path_length, diagon_buffer* out) DIAGON_NOEXCEPT;
 /* MayMatchRequest -> TimeRange */
-DIAGON_API int32_t diagon_may_match(const uint8_t* request, int64_t request_length, diagon_buffer* out) DIAGON_NOEXCEPT;
+DIAGON_API int32_t diagon_wanted_time_range(const uint8_t* request, int64_t request_length,
+                                            diagon_buffer* out) DIAGON_NOEXCEPT;
 /* Compresses bytes into one zstd frame, which states the size of its content. */
 DIAGON_API int32_t diagon_compress(const uint8_t* bytes, int64_t length, diagon_buffer* out) DIAGON_NOEXCEPT;
 /* Fails with CORRUPT_INDEX if the frame is malformed, or has more than max_length bytes of content. */

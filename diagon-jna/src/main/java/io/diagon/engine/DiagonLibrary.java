@@ -9,7 +9,7 @@ import com.sun.jna.NativeLibrary;
  */
 final class DiagonLibrary {
     /** {@code DIAGON_ABI_VERSION} of the header that this class was written for. */
-    private static final int ABI_VERSION = 18;
+    private static final int ABI_VERSION = 19;
 
     static {
         Native.register(DiagonLibrary.class, NativeLibrary.getInstance("diagon"));
@@ -31,7 +31,7 @@ final class DiagonLibrary {
 
     static native int diagon_verify_file(long path, long pathLength);
 
-    static native int diagon_may_match(long request, long requestLength, long out);
+    static native int diagon_wanted_time_range(long request, long requestLength, long out);
 
     static native int diagon_cache_open(long config, long configLength, long loader, long context, long out);
 

@@ -78,7 +78,7 @@ public final class NativeShardEngine implements ShardEngine {
 
     /** The values that a range query accepts in a date field. The minimum is above the maximum if there are none. */
     public static TimeRange wantedTimeRange(MayMatchRequest request) {
-        return NativeCall.exchange(request, DiagonLibrary::diagon_may_match, TimeRange.parser());
+        return NativeCall.exchange(request, DiagonLibrary::diagon_wanted_time_range, TimeRange.parser());
     }
 
     /** Analyzes with the built-in analyzers and those that the request defines. */
