@@ -127,7 +127,9 @@ public final class ClusterParts {
             body.getShardBuilder().setNowMillis(now);
             if (request.hasBody()) {
                 // Only this cluster may set the fields that limit a search.
+                long defaultTimeout = body.getTimeoutMillis();
                 body.clear()
+                        .setTimeoutMillis(defaultTimeout)
                         .mergeFrom(request.getBody())
                         .clearContinuesScroll()
                         .getShardBuilder()
