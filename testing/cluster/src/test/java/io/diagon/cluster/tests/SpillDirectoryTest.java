@@ -24,9 +24,9 @@ class SpillDirectoryTest {
     private static RestClient.Response query(RestClient rest, int rows) {
         return rest.send("POST", "/_plugins/_ppl", """
             {"query": "source=one | eval a = split(space(999), '') | expand a | eval b = split(space(999), '') \
-            | expand b | head %d | eval line = repeat(b, 999) | eventstats count() as n \
+            | expand b | head %d | eval line = repeat(b, 999) | eventstats max(line) as n \
             | eval c = split(line, ''), d = c, e = c \
-            | expand c | expand d | expand e | stats sum(n)"}""".formatted(rows));
+            | expand c | expand d | expand e | stats max(n)"}""".formatted(rows));
     }
 
     private static CompletableFuture<RestClient.Response> startSpilling(LocalCluster cluster) {
