@@ -121,8 +121,11 @@ final class BlobScrub {
         try {
             storage.rewrite(broken);
         } catch (SearchException refused) {
-            LOG.warn("blob is not repaired yet [{}]: {}", blobOf(broken.getFirst()), refused.getMessage());
-            return false;
+            // The write also fails if another copy has just repaired the blob.
+            if (!isIntact(broken.getFirst())) {
+                LOG.warn("blob is not repaired yet [{}]: {}", blobOf(broken.getFirst()), refused.getMessage());
+                return false;
+            }
         }
         return parts.stream().allMatch(this::isIntact);
     }
