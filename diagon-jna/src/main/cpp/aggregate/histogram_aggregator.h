@@ -31,6 +31,8 @@ namespace diagon {
 // - bool ascends(): whether a greater value never has a lower key.
 // - void add_key(HistogramPartial&, int64_t key): writes the key of a bucket.
 // - void each_key(ValueRange, f): calls f with the key of each bucket that a range touches, in ascending order.
+//
+// The file has over 400 lines because it is one template, whose ways of counting share their buckets.
 template <typename Rounding>
 class HistogramAggregator final : public StreamingAggregator {
  public:

@@ -45,6 +45,8 @@ import org.springframework.util.function.SingletonSupplier;
 /**
  * Finds the user of an {@code Authorization} header or of a client certificate. Never blocks; the result is complete at
  * once if the credentials were checked before. Thread-safe.
+ *
+ * <p>The file has over 400 lines because all kinds of logins share one cache, which ends with the security state.
  */
 public final class Authenticator implements AutoCloseable {
     private static final String TOKEN_REALM = "token";
