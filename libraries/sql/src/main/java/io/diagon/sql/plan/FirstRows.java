@@ -1,6 +1,5 @@
 package io.diagon.sql.plan;
 
-import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.memory.RequestMemory;
 import io.diagon.sql.run.Execution;
@@ -35,19 +34,10 @@ record FirstRows(Operator input, Function<UnaryOperator<Operator>, Operator> pla
         if (limit <= MAX_LIMIT && tryPlain(execution, sink)) {
             return;
         }
-        boolean[] hasRows = {false};
-        try {
-            input.run(execution, row -> {
-                hasRows[0] = true;
-                return sink.test(row);
-            });
-        } catch (SearchException failure) {
+        input.tryRun(execution, sink).ifPresent(failure -> {
             Pushdown.rethrowUnlessRefusal(failure);
-            if (hasRows[0]) {
-                throw failure;
-            }
             plain.apply(rows -> rows).run(execution, sink);
-        }
+        });
     }
 
     /** The engine reads all matches, but {@code dedup id | head} needs few. So this reads while the end is near. */

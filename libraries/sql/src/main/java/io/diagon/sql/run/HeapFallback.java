@@ -1,7 +1,6 @@
 package io.diagon.sql.run;
 
 import io.diagon.error.ErrorCode;
-import io.diagon.error.SearchException;
 import io.diagon.memory.RequestMemory;
 import java.util.Collection;
 import java.util.List;
@@ -20,21 +19,15 @@ public record HeapFallback(Operator input, Supplier<Operator> spilling) implemen
 
     @Override
     public void run(Execution execution, Predicate<Object[]> sink) {
-        boolean[] hasRows = {false};
         RequestMemory memory = execution.cluster().memory();
         long large = memory.totalBytes()
                 + SHARES_OF_A_LARGE_STATE * execution.workspace().minShare();
-        try {
-            input.run(execution, row -> {
-                hasRows[0] = true;
-                return sink.test(row);
-            });
-        } catch (SearchException failure) {
-            if (hasRows[0] || failure.code() != ErrorCode.CIRCUIT_BREAKING || memory.totalBytes() < large) {
+        input.tryRun(execution, sink).ifPresent(failure -> {
+            if (failure.code() != ErrorCode.CIRCUIT_BREAKING || memory.totalBytes() < large) {
                 throw failure;
             }
             spilling.get().run(execution, sink);
-        }
+        });
     }
 
     @Override

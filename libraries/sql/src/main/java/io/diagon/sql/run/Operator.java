@@ -1,8 +1,10 @@
 package io.diagon.sql.run;
 
+import io.diagon.error.SearchException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.apache.calcite.rel.RelFieldCollation;
 
@@ -42,6 +44,23 @@ public interface Operator {
     /** Whether a scroll can return the rows page by page. */
     default boolean isPageable() {
         return false;
+    }
+
+    /** Like {@link #run}, but returns a failure before the first row, because another operator can then take over. */
+    default Optional<SearchException> tryRun(Execution execution, Predicate<Object[]> sink) {
+        boolean[] hasRows = {false};
+        try {
+            run(execution, row -> {
+                hasRows[0] = true;
+                return sink.test(row);
+            });
+            return Optional.empty();
+        } catch (SearchException failure) {
+            if (hasRows[0]) {
+                throw failure;
+            }
+            return Optional.of(failure);
+        }
     }
 
     /** Gives rows to a sink while it wants them. */

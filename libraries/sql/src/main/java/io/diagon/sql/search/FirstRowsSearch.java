@@ -120,18 +120,18 @@ public final class FirstRowsSearch {
     private final class FirstRowsScan implements Operator {
         private final Search search;
         private final List<Field> columns;
-        private final Partitions partitions;
+        private final PartitionReader partitions;
 
         FirstRowsScan(Search search, List<Field> columns) {
             this.search = search;
             this.columns = columns;
-            partitions = new Partitions(exempt == null ? search : search.filtered(Conditions.not(exempt)));
+            partitions = new PartitionReader(exempt == null ? search : search.filtered(Conditions.not(exempt)));
         }
 
         @Override
         public void run(Execution execution, Predicate<Object[]> sink) {
             partitions.pin();
-            Deque<Partition> unread = new ArrayDeque<>(List.of(Partitions.ALL));
+            Deque<Partition> unread = new ArrayDeque<>(List.of(PartitionReader.ALL));
             Query unreadExempt = exempt;
             boolean[] needsMore = {true};
             while (needsMore[0] && !unread.isEmpty()) {
@@ -153,7 +153,7 @@ public final class FirstRowsSearch {
         private List<DocListQuery> readNext(Deque<Partition> unread, Execution execution) {
             TableAggregation.Builder table = request.toBuilder().setPartition(unread.pop());
             Cluster.Page page = partitions.read(table);
-            if (Partitions.fits(table, page)) {
+            if (PartitionReader.fits(table, page)) {
                 return new FirstDocuments(order, request.getMeasures(0).getRows(), execution).merge(table, page);
             }
             partitions.divide(table, page, table.getPartition()).forEach(unread::push);

@@ -26,14 +26,14 @@ final class GroupMerge {
     private final GroupSearch plan;
     private final Execution execution;
     private final Predicate<Object[]> sink;
-    private final Partitions partitions;
+    private final PartitionReader partitions;
     private final TableAggregation.Builder table;
 
     GroupMerge(GroupSearch plan, Execution execution, Predicate<Object[]> sink) {
         this.plan = plan;
         this.execution = execution;
         this.sink = sink;
-        partitions = new Partitions(plan.search());
+        partitions = new PartitionReader(plan.search());
         table = plan.table();
     }
 
@@ -41,13 +41,13 @@ final class GroupMerge {
     boolean read(Partition hashes) {
         if (table.hasGroupPartition()) {
             table.setGroupPartition(hashes);
-        } else if (!hashes.equals(Partitions.ALL)) {
+        } else if (!hashes.equals(PartitionReader.ALL)) {
             table.setPartition(hashes);
         }
         Cluster.Page response = partitions.read(table);
         if (plan.regrouping() != null) {
             return emitKept(response);
-        } else if (!Partitions.fits(table, response)) {
+        } else if (!PartitionReader.fits(table, response)) {
             return dividesGroups(response)
                     ? partitions.divide(table, response, hashes).allMatch(this::read)
                     : emitKept(response);
@@ -82,7 +82,7 @@ final class GroupMerge {
                 .average()
                 .orElse(0);
         boolean needsKeyOrder =
-                table.getGroupPartition().equals(Partitions.ALL) && groups <= HashAggregate.MAX_SORTED_GROUPS;
+                table.getGroupPartition().equals(PartitionReader.ALL) && groups <= HashAggregate.MAX_SORTED_GROUPS;
         return !plan.request().hasDistinct()
                 || (table.hasGroupPartition() && !needsKeyOrder && groups * KEPT_BYTES > table.getMaxBytes());
     }

@@ -38,7 +38,7 @@ record GroupSearch(
             boolean _ = sink.test(
                     Collections.nCopies(request.metrics().size(), total).toArray());
         } else {
-            new GroupMerge(this, execution, sink).read(Partitions.ALL);
+            new GroupMerge(this, execution, sink).read(PartitionReader.ALL);
         }
     }
 
@@ -62,7 +62,7 @@ record GroupSearch(
         if (regrouping == null && search.table().isUpgraded()) {
             table.setIsSorted(!table.getIsFinal());
             if (request.hasDistinct()) {
-                table.setGroupPartition(Partitions.ALL);
+                table.setGroupPartition(PartitionReader.ALL);
             }
         }
         if (regrouping == null && limit < Integer.MAX_VALUE && !request.keys().isEmpty()) {

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  */
 final class KeptGroups {
     private final GroupSearch plan;
-    private final Partitions partitions;
+    private final PartitionReader partitions;
     private final Execution execution;
     private final MemoryAccount memory;
     private final Regrouping.Groups groups;
@@ -34,7 +34,7 @@ final class KeptGroups {
         this.plan = plan;
         this.execution = execution;
         this.memory = memory;
-        partitions = new Partitions(plan.search());
+        partitions = new PartitionReader(plan.search());
         Regrouping regrouping = plan.regrouping() == null ? Regrouping.ofSameKeys(plan.request()) : plan.regrouping();
         groups = regrouping.new Groups(execution, memory);
         totals = plan.request().newTotals();
@@ -62,7 +62,7 @@ final class KeptGroups {
 
     /** Returns the requests for what the page lacks. */
     private List<Request> add(TableAggregation.Builder table, Cluster.Page page, List<Integer> metrics) {
-        if (!Partitions.fits(table, page)) {
+        if (!PartitionReader.fits(table, page)) {
             return smaller(table, page).map(each -> new Request(each, metrics)).toList();
         }
         GroupBatch batch = new GroupPage(page.shards(), table.getKeysCount(), page.memory()).whole();
@@ -93,7 +93,7 @@ final class KeptGroups {
 
     /** Texts that rarely repeat come as hashes. If that is not enough, partitions follow. */
     private Stream<TableAggregation.Builder> smaller(TableAggregation.Builder table, Cluster.Page page) {
-        Partition hashes = table.hasPartition() ? table.getPartition() : Partitions.ALL;
+        Partition hashes = table.hasPartition() ? table.getPartition() : PartitionReader.ALL;
         List<Integer> unique = page.shards().stream()
                 .flatMap(shard -> shard.getUniqueMeasuresList().stream())
                 .toList();

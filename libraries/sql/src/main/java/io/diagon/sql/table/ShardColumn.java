@@ -21,7 +21,7 @@ public final class ShardColumn {
         this(column, encoding, column.getTextCount());
     }
 
-    /** For rows that nobody keeps: a plain text stays a {@link ByteString}, and the reader takes no memory. */
+    /** Returns plain texts as {@link ByteString}s. They share the bytes of the column, so the reader needs no cache. */
     public static ShardColumn withUtf8(TableColumn column, Encoding encoding) {
         return new ShardColumn(column, encoding, 0);
     }

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * divided into partitions, and each gets a search of its own. That reads the matches again, but bounds the memory of
  * shards and coordinator.
  */
-record Partitions(Search search) {
+record PartitionReader(Search search) {
     static final Partition ALL =
             Partition.newBuilder().setTo(1L << Integer.SIZE).build();
     private static final int MAX_PARTS = 64;
