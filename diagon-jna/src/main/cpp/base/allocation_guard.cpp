@@ -1,6 +1,7 @@
 #include "base/allocation_guard.h"
 
 #include <malloc.h>
+#include <sys/mman.h>
 #include <unistd.h>
 
 #include <atomic>
@@ -69,13 +70,25 @@ uint64_t thread_allocated_bytes() noexcept { return allocated_bytes; }
 
 #ifndef DIAGON_SANITIZED
 
+static constexpr size_t kHugePage = size_t{2} << 20;
+
+// The allocator maps each large array anew. In a virtual machine, the faults of its small pages took 1.5 ms for each
+// MB. The price of huge pages is up to one of them that an array has reserved and does not use.
+[[gnu::noinline]] static void* allocate_large(size_t size) noexcept {
+  if (!diagon::is_guarded || diagon::is_essential) return std::malloc(size);
+  void* memory = nullptr;
+  if (posix_memalign(&memory, kHugePage, size) != 0) return nullptr;
+  madvise(memory, size, MADV_HUGEPAGE);
+  return memory;
+}
+
 void* operator new(size_t size) {
   diagon::allocated_bytes += size;
   if (size < diagon::bytes_until_check)
     diagon::bytes_until_check -= size;
   else
     diagon::check_process(size);
-  void* memory = std::malloc(size == 0 ? 1 : size);
+  void* memory = size < 2 * kHugePage ? std::malloc(size == 0 ? 1 : size) : allocate_large(size);
   if (memory == nullptr) throw std::bad_alloc();
   return memory;
 }

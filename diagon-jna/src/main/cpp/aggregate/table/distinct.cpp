@@ -5,7 +5,16 @@
 namespace diagon {
 namespace {
 
-void sort_each_list(TableColumn& column) {
+// Few hashes share their upper half, so this takes half the passes of sort_codes.
+void sort_hashes(std::vector<uint64_t>& hashes) {
+  sort_by_upper_half(hashes);
+  for (auto from = hashes.begin(), to = from; from != hashes.end(); from = to) {
+    while (to != hashes.end() && (*from ^ *to) >> 32 == 0) ++to;
+    if (to - from > 1) std::sort(from, to);
+  }
+}
+
+void sort_each_list(TableColumn& column, bool are_hashes) {
   constexpr uint64_t kSign = uint64_t{1} << 63;
   std::vector<uint64_t> codes;
   for (int64_t from = 0; int64_t to : column.ends) {
@@ -13,7 +22,7 @@ void sort_each_list(TableColumn& column) {
     if (std::ranges::is_sorted(list)) continue;
     codes.resize(list.size());
     for (size_t i = 0; i < list.size(); ++i) codes[i] = static_cast<uint64_t>(list[i]) ^ kSign;
-    sort_codes(codes);
+    are_hashes ? sort_hashes(codes) : sort_codes(codes);
     for (size_t i = 0; i < list.size(); ++i) list[i] = static_cast<int64_t>(codes[i] ^ kSign);
   }
 }
@@ -109,7 +118,7 @@ class DistinctMeasure final : public Measure {
     });
     const bool as_hashes = output_ == DistinctOutput::kSortedHashes;
     if (as_hashes && operand_.terms() != nullptr) replace_by_hashes(out.values, *operand_.terms());
-    if (as_hashes || output_ == DistinctOutput::kSortedValues) sort_each_list(out);
+    if (as_hashes || output_ == DistinctOutput::kSortedValues) sort_each_list(out, as_hashes);
     writer.write(std::move(out), as_hashes ? nullptr : operand_.terms(), table);
     if (has_frequencies()) writer.write(std::move(frequencies), nullptr, table);
   }

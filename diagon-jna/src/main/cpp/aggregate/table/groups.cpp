@@ -1,6 +1,7 @@
 #include "aggregate/table/groups.h"
 
 #include <cstring>
+#include <numeric>
 
 #include "base/also_avx2.h"
 
@@ -210,15 +211,29 @@ void GroupsAggregator::merge(Aggregator& aggregator, std::span<const uint32_t>) 
   measures_.merge(other.measures_, groups);
 }
 
+bool GroupsAggregator::lists_unique_texts(int measure) const {
+  const auto& own = spec_.measures(measure);
+  return !spec_.is_final() && own.function() == own.DISTINCT && !own.as_hashes() && own.hash_filter().empty() &&
+         has_mostly_unique_texts(program_.spec(own.step()), context_.snapshot);
+}
+
+bool GroupsAggregator::prefers_hashes() {
+  constexpr int64_t kMaxGroups = 256, kMinTexts = 50'000;  // the coordinator keeps the groups of hashes as objects
+  if (!spec_.is_sorted() || spec_.max_bytes() == 0 || table_.size() > kMaxGroups) return false;
+  if (divides_groups() || first_groups_.is_active()) return false;  // the shard has more groups
+  for (int i = 0; i < spec_.measures_size(); ++i) {
+    if (!lists_unique_texts(i)) continue;
+    const std::span<const int64_t> texts = measures_.counts(static_cast<uint32_t>(i));
+    if (std::reduce(texts.begin(), texts.end()) >= kMinTexts) return true;
+  }
+  return false;
+}
+
 void GroupsAggregator::ask_for_partitions(uint64_t bytes, v1::ShardTables& out) const {
   out.clear_tables();
   out.set_bytes(bytes);
-
-  for (int i = 0; i < spec_.measures_size() && !spec_.is_final(); ++i) {
-    const auto& measure = spec_.measures(i);
-    if (measure.function() == measure.DISTINCT && !measure.as_hashes() && measure.hash_filter().empty() &&
-        has_mostly_unique_texts(program_.spec(measure.step()), context_.snapshot))
-      out.add_unique_measures(static_cast<uint32_t>(i));
+  for (int i = 0; i < spec_.measures_size(); ++i) {
+    if (lists_unique_texts(i)) out.add_unique_measures(static_cast<uint32_t>(i));
   }
 }
 
@@ -227,6 +242,7 @@ void GroupsAggregator::result(uint32_t, v1::PartialAggregation& out) {
   const uint64_t parts = skipped_ == 0 ? 1 : 2 + skipped_ / (std::max(matches_, skipped_ + 1) - skipped_);
   shard.set_groups(std::min(table_.size() * parts, max_group_ + uint64_t{1}));
   if (skipped_ > 0) return ask_for_partitions(spec_.max_bytes() * parts, shard);
+  if (prefers_hashes()) return ask_for_partitions(spec_.max_bytes() + 1, shard);
 
   std::vector<uint32_t> groups = select_groups(spec_, table_, measures_, shard);
   if (spec_.is_sorted()) table_.sort(groups);

@@ -50,6 +50,10 @@ class GroupsAggregator final : public Aggregator {
   std::span<const uint32_t> select_partition(std::span<const uint32_t> docs);
   const StepValues& key_values(size_t key);
   void find_groups(size_t rows);
+  // Whether the measure lists texts that rarely repeat.
+  bool lists_unique_texts(int measure) const;
+  // Whether another search for hashes costs less than such texts, even if they fit.
+  bool prefers_hashes();
   // Replaces the tables by an estimate of their size.
   void ask_for_partitions(uint64_t bytes, v1::ShardTables& out) const;
 
