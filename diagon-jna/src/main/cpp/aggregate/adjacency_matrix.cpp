@@ -67,7 +67,7 @@ class AdjacencyMatrixAggregator final : public Aggregator {
     }
   }
 
-  double metric(uint32_t, std::string_view) const override { reject_order_by("an adjacency_matrix aggregation"); }
+  double metric(uint32_t, std::string_view) override { reject_order_by("an adjacency_matrix aggregation"); }
 
  private:
   const AggregationContext& context_;

@@ -136,7 +136,7 @@ class Aggregator {
   virtual void result(uint32_t owner, v1::PartialAggregation& out) = 0;
   // The value that a terms aggregation sorts buckets by. property selects one of several values ("avg", "99.0") or is
   // empty. Fails with kIllegalArgument if the aggregation has no such value.
-  virtual double metric(uint32_t owner, std::string_view property) const = 0;
+  virtual double metric(uint32_t owner, std::string_view property) = 0;
 };
 
 // Aggregator::metric of an aggregation without such values. what: "a histogram".

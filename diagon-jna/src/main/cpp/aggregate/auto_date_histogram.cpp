@@ -95,7 +95,7 @@ class AutoDateHistogramAggregator final : public Aggregator {
     }
   }
 
-  double metric(uint32_t, std::string_view) const override { reject_order_by("a histogram"); }
+  double metric(uint32_t, std::string_view) override { reject_order_by("a histogram"); }
 
  private:
   static constexpr uint32_t kMostBuckets = 1 << 16;

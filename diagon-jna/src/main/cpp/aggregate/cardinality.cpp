@@ -27,7 +27,7 @@ class CardinalityAggregator final : public StreamingAggregator {
   }
   bool can_precompute_segment() const override { return source_.is_string() && !has_range_sets(); }
   void precompute_segment() override {
-    if (column_ != nullptr) add_all_terms();
+    if (column_ != nullptr) add_all_terms(0);
     if (source_.missing_term() && (column_ == nullptr || column_->docs_with_value < max_doc_))
       add(0, murmur3_64(*source_.missing_term()));
   }
@@ -43,8 +43,9 @@ class CardinalityAggregator final : public StreamingAggregator {
 
   void collect(std::span<const uint32_t> docs, const uint32_t* owners) override {
     if (has_range_sets()) return collect_range_sets(docs, owners);
-    // With one owner, a bit per ordinal defers hashing, so each distinct term is hashed once per segment. Several
-    // owners would each need such a bit set, so they add hashes directly. So do the first few documents.
+    if (owners != nullptr && try_see({docs, owners})) return;
+    // A bit per ordinal defers hashing, so each distinct term is hashed once per segment. The first few documents add
+    // their hashes directly.
     constexpr uint32_t kBitsPerHash = 4096;
     const bool terms = owners == nullptr && source_.is_string() && column_ != nullptr &&
                        (!seen_.empty() || hashed_ + docs.size() > column_->terms.size() / kBitsPerHash);
@@ -88,7 +89,8 @@ class CardinalityAggregator final : public StreamingAggregator {
     const v1::CardinalityPartial& partial = out.cardinality();
     reserve_memory(context_, partial.registers().size() + static_cast<uint64_t>(partial.hashes_size()) * 8);
   }
-  double metric(uint32_t owner, std::string_view) const override {
+  double metric(uint32_t owner, std::string_view) override {
+    add_seen();
     HyperLogLog* found = find(owner);
     return found == nullptr ? 0 : found->estimate();
   }
@@ -105,6 +107,25 @@ class CardinalityAggregator final : public StreamingAggregator {
     }
   }
 
+  // Bits stay in faster caches than sketches. But all bits are cleared and scanned, so this returns false if the owners
+  // need more than a byte for each document.
+  bool try_see(OwnedDocs all) {
+    constexpr uint64_t kMaxBytes = 4 << 20;
+    if (!source_.is_string() || column_ == nullptr || column_->multi_valued() || source_.missing_term()) return false;
+    uint32_t last = 0;
+    for (size_t i = 0; i < all.docs.size(); ++i) last = std::max(last, all.owners[i]);
+    const uint64_t row = row_words(), words = row * (last + uint64_t{1});
+    if (words * sizeof(uint64_t) > std::min<uint64_t>({kMaxBytes, max_doc_, context_.max_matches})) return false;
+    if (words > seen_.capacity()) reserve_memory(context_, 2 * words * sizeof(uint64_t));
+    if (words > seen_.size()) seen_.resize(words);
+    all = ordinals_.read(*column_, all);
+    uint64_t* const seen = seen_.data();
+    for (size_t i = 0; const uint32_t ordinal : ordinals_.codes)
+      seen[all.owners[i++] * row + ordinal / 64] |= uint64_t{1} << (ordinal % 64);
+    return true;
+  }
+  size_t row_words() const { return (column_->terms.size() + size_t{63}) / 64; }
+
   // Reads all hashes first, so that their cache misses overlap.
   void add_cached_hashes(OwnedDocs all) {
     all = batch_.read(*column_, all);
@@ -120,33 +141,40 @@ class CardinalityAggregator final : public StreamingAggregator {
       add(owner, hash_number(*source_.missing()));
   }
   void see(uint32_t ordinal) { seen_[ordinal / 64] |= uint64_t{1} << (ordinal % 64); }
-  // Prepares seen_ for more documents. Returns false if they can add nothing, because all terms were seen.
+  // Prepares seen_ for more documents of owner 0. Returns false if they can add nothing, because all terms were seen.
   bool prepare_seen(size_t docs) {
-    seen_.resize((column_->terms.size() + size_t{63}) / 64);
-    // Counting reads all of seen_. So it runs only after as many documents as there are terms.
+    if (seen_.empty()) seen_.resize(row_words());
+    // Counting reads the whole row. So it runs only after as many documents as there are terms.
     if (source_.missing_term() || (unchecked_docs_ += docs) < column_->terms.size()) return true;
-    if (has_seen_all_ || (has_seen_all_ = count_bits(seen_.data(), seen_.size()) == column_->terms.size()))
-      return false;
+    if (has_seen_all_ || (has_seen_all_ = count_bits(seen_.data(), row_words()) == column_->terms.size())) return false;
     unchecked_docs_ = 0;
     return true;
   }
-  void add_all_terms() { reserve_memory(context_, sketch_of(0).merge(TermHashes::of(*column_).sketch(precision_))); }
-  // Adds each term in seen_ to the sketch once and clears seen_.
-  void add_seen() {
-    const uint32_t distinct = count_bits(seen_.data(), seen_.size());
-    if (distinct != 0 && distinct == column_->terms.size()) {
-      add_all_terms();
-    } else if (distinct != 0) {
-      HyperLogLog& sketch = sketch_of(0);
-      reserve_memory(context_, sketch.expect_distinct(distinct));
-      if (distinct > column_->terms.size() / 8) hashes_ = TermHashes::of(*column_).by_ordinal();
-      for (size_t i = 0; i < seen_.size(); ++i) {
-        for (uint64_t word = seen_[i]; word != 0; word &= word - 1) {
-          auto ordinal = static_cast<uint32_t>(i * 64 + static_cast<size_t>(std::countr_zero(word)));
-          if (uint64_t grown = sketch.add(hash_term(ordinal))) reserve_memory(context_, grown);
-        }
-      }
+  void add_all_terms(uint32_t owner) {
+    reserve_memory(context_, sketch_of(owner).merge(TermHashes::of(*column_).sketch(precision_)));
+  }
+  void add_row(uint32_t owner, std::span<const uint64_t> row) {
+    const uint32_t distinct = count_bits(row.data(), row.size());
+    if (distinct == 0) return;
+    if (distinct == column_->terms.size()) return add_all_terms(owner);
+    HyperLogLog& sketch = sketch_of(owner);
+    reserve_memory(context_, sketch.expect_distinct(distinct));
+    if (distinct > column_->terms.size() / 8) hashes_ = TermHashes::of(*column_).by_ordinal();
+    std::array<uint32_t, kBatch> ordinals;
+    std::array<uint64_t, kBatch> hashes;
+    for (uint32_t word = 0; word < row.size(); word += kBatch / 64) {
+      const auto words = static_cast<uint32_t>(std::min<size_t>(kBatch / 64, row.size() - word));
+      const uint32_t count = list_bits(row.data() + word, words, word * 64, ordinals.data());
+      for (uint32_t i = 0; i < count; ++i)
+        hashes[i] = hashes_ != nullptr ? hashes_[ordinals[i]] : hash_term(ordinals[i]);
+      if (uint64_t grown = sketch.add_all({hashes.data(), count})) reserve_memory(context_, grown);
     }
+  }
+  // Adds each term in seen_ to the sketch of its owner once and clears seen_.
+  void add_seen() {
+    uint32_t owner = 0;
+    for (size_t at = 0; at < seen_.size(); at += row_words())
+      add_row(owner++, std::span(seen_).subspan(at, row_words()));
     // Called again for the result of each owner; the bits must be added only once.
     seen_.clear();
     has_seen_all_ = false;
@@ -186,13 +214,14 @@ class CardinalityAggregator final : public StreamingAggregator {
   uint32_t precision_;
   const Column* column_ = nullptr;
   uint32_t max_doc_ = 0;
-  std::vector<uint64_t> seen_;   // by ordinal: terms that owner 0 has collected but not added to its sketch yet
+  std::vector<uint64_t> seen_;   // a row of bits for each owner, by ordinal: terms that are not in its sketch yet
   uint64_t unchecked_docs_ = 0;  // collected since seen_ was last counted
   bool has_seen_all_ = false;
   const uint64_t* hashes_ = nullptr;
   uint32_t hashed_ = 0;  // number of terms of the segment that were hashed one by one
   std::vector<std::unique_ptr<HyperLogLog>> sketches_;
   BatchCodes<uint64_t> batch_;
+  BatchCodes<uint32_t> ordinals_;
 };
 
 }  // namespace

@@ -96,7 +96,7 @@ class CompositeAggregator final : public Aggregator {
     }
   }
 
-  double metric(uint32_t, std::string_view) const override { reject_order_by("a composite aggregation"); }
+  double metric(uint32_t, std::string_view) override { reject_order_by("a composite aggregation"); }
 
  private:
   // Small pages would prune too often.
@@ -154,7 +154,10 @@ class CompositeAggregator final : public Aggregator {
       keys_.begin_segment(segment);
       sub_aggregators_.begin_segment(segment);
     };
-    deferred_.replay(begin, [&](std::span<const uint32_t> docs) {
+    deferred_.replay(begin, [&](const DocWindow& window) {
+      std::array<uint32_t, kBatch> listed;
+      const std::span<const uint32_t> docs(listed.data(),
+                                           list_bits(window.words, window.word_count(), window.from, listed.data()));
       matched.clear();
       buckets.clear();
       keys_.each_key(docs, greatest(), [&](size_t i, const uint64_t* key) {

@@ -1,8 +1,7 @@
 #pragma once
 
-#include <array>
+#include <algorithm>
 #include <cstdint>
-#include <span>
 #include <vector>
 
 #include "aggregate/aggregator.h"
@@ -31,18 +30,18 @@ class DeferredDocs {
     }
   }
 
-  // Calls begin(segment), and then collect(docs) for its batches. Stops at a timeout.
+  // Calls begin(segment), and then collect(window) for its windows that have documents. Stops at a timeout.
   template <typename Begin, typename Collect>
   void replay(Begin&& begin, Collect&& collect) const {
-    std::array<uint32_t, kBatch> docs;
     for (size_t segment = 0; segment < by_segment_.size(); ++segment) {
       const BitSet& bits = by_segment_[segment];
       if (bits.word_count() != 0) begin(segment);
-      for (uint32_t word = 0; word < bits.word_count(); word += kBatch / 64) {
-        const auto words = static_cast<uint32_t>(std::min<size_t>(kBatch / 64, bits.word_count() - word));
-        if (count_bits(bits.words() + word, words) == 0) continue;
+      for (uint32_t from = 0; from < bits.size(); from += kBatch) {
+        DocWindow window{from, std::min(kBatch, bits.size() - from), bits.words() + from / 64, 0};
+        window.count = count_bits(window.words, window.word_count());
+        if (window.count == 0) continue;
         if (context_.deadline->expired()) return;
-        collect(std::span<const uint32_t>(docs.data(), list_bits(bits.words() + word, words, word * 64, docs.data())));
+        collect(window);
       }
     }
   }

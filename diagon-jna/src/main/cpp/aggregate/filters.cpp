@@ -60,7 +60,7 @@ class FiltersAggregator final : public Aggregator {
 
   void result(uint32_t owner, v1::PartialAggregation& out) override { buckets_.result(owner, *out.mutable_filters()); }
 
-  double metric(uint32_t owner, std::string_view path) const override { return buckets_.metric(owner, path); }
+  double metric(uint32_t owner, std::string_view path) override { return buckets_.metric(owner, path); }
 
  private:
   FixedBuckets buckets_;

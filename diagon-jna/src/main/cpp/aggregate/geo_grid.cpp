@@ -76,7 +76,7 @@ class GeoGridAggregator final : public Aggregator {
     }
   }
 
-  double metric(uint32_t, std::string_view) const override { reject_order_by("a grid aggregation"); }
+  double metric(uint32_t, std::string_view) override { reject_order_by("a grid aggregation"); }
 
  private:
   static constexpr uint32_t kMaxResolution = 15;

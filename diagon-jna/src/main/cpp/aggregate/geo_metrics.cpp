@@ -86,7 +86,7 @@ class GeoMetricAggregator final : public Aggregator {
     (owner < metrics_.size() ? metrics_[owner] : Metric()).write(out);
   }
 
-  double metric(uint32_t, std::string_view) const override {
+  double metric(uint32_t, std::string_view) override {
     reject_order_by(std::string("a ") + Metric::kName + " aggregation");
   }
 

@@ -33,7 +33,7 @@ class GlobalAggregator final : public Aggregator {
     all_.result(*out.mutable_filters()->mutable_sub_aggregations());
   }
 
-  double metric(uint32_t, std::string_view) const override { return 0; }  // never in another aggregation
+  double metric(uint32_t, std::string_view) override { return 0; }  // never in another aggregation
 
  private:
   // A document with _doc_count stands for several.

@@ -55,7 +55,7 @@ class HdrPercentilesAggregator final : public Aggregator {
     }
   }
 
-  double metric(uint32_t owner, std::string_view property) const override {
+  double metric(uint32_t owner, std::string_view property) override {
     double number = 0;
     std::from_chars(property.data(), property.data() + property.size(), number);
     std::vector<std::pair<double, double>> counts;  // by value
@@ -81,7 +81,7 @@ class HdrPercentilesAggregator final : public Aggregator {
   bool ranks_;
   uint64_t cell_bits_;  // the bits of a double that all values of a cell share
   const Column* column_ = nullptr;
-  mutable BucketOrds cells_;
+  BucketOrds cells_;
 };
 
 }  // namespace

@@ -113,7 +113,7 @@ class HistogramAggregator final : public StreamingAggregator {
     }
   }
 
-  double metric(uint32_t, std::string_view) const override { reject_order_by("a histogram"); }
+  double metric(uint32_t, std::string_view) override { reject_order_by("a histogram"); }
 
  private:
   static constexpr bool kHasRealIntervals = requires(Rounding& rounding) { rounding.real_intervals(); };

@@ -49,9 +49,19 @@ uint64_t HyperLogLog::expect_distinct(uint64_t distinct) {
   return registers_.size();
 }
 
+uint64_t HyperLogLog::add_all(std::span<const uint64_t> hashes) {
+  uint64_t grown = 0;
+  for (; registers_.empty() && !hashes.empty(); hashes = hashes.subspan(1)) grown += add_sparse(hashes[0]);
+  // The compiler would read the members again after each byte that it stores.
+  uint8_t* const registers = registers_.data();
+  const uint32_t precision = precision_;
+  for (uint64_t hash : hashes) add_register(registers, precision, hash);
+  return grown;
+}
+
 uint64_t HyperLogLog::merge(const HyperLogLog& other) {
   uint64_t grown = other.registers_.empty() ? 0 : expect_distinct(UINT64_MAX);
-  for (uint64_t hash : other.hashes()) grown += add(hash);
+  grown += add_all(other.hashes());
   std::transform(other.registers_.begin(), other.registers_.end(), registers_.begin(), registers_.begin(),
                  [](uint8_t a, uint8_t b) { return std::max(a, b); });
   return grown;
@@ -90,7 +100,7 @@ std::vector<uint64_t> HyperLogLog::hashes() const {
 
 void HyperLogLog::to_registers() {
   registers_.resize(size_t{1} << precision_);
-  for (uint64_t hash : hashes()) add_register(hash);
+  add_all(hashes());
   slots_ = std::vector<uint64_t>();
   distinct_ = 0;
 }

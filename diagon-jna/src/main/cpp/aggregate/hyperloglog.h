@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <bit>
 #include <cstdint>
+#include <span>
 #include <vector>
 
 #include "diagon/v1/partial_aggregation.pb.h"
@@ -20,9 +21,10 @@ class HyperLogLog {
   // Returns by how many bytes the memory grew.
   uint64_t add(uint64_t hash) {
     if (registers_.empty()) return add_sparse(hash);
-    add_register(hash);
+    add_register(registers_.data(), precision_, hash);
     return 0;
   }
+  uint64_t add_all(std::span<const uint64_t> hashes);
   // Switches to registers now if `distinct` hashes would need more memory. Returns by how many bytes the memory grew.
   uint64_t expect_distinct(uint64_t distinct);
   // Adds the hashes of a sketch with the same precision. Returns by how many bytes the memory grew.
@@ -39,12 +41,12 @@ class HyperLogLog {
   uint64_t& slot_of(uint64_t hash) noexcept;
   std::vector<uint64_t> hashes() const;
   void to_registers();
-  void add_register(uint64_t hash) noexcept {
-    size_t index = hash >> (64 - precision_);
+  static void add_register(uint8_t* registers, uint32_t precision, uint64_t hash) noexcept {
+    size_t index = hash >> (64 - precision);
     // The bit behind the hash limits the rank if the rest of the hash is 0.
-    uint64_t rest = hash << precision_ | uint64_t{1} << (precision_ - 1);
+    uint64_t rest = hash << precision | uint64_t{1} << (precision - 1);
     auto rank = static_cast<uint8_t>(std::countl_zero(rest) + 1);
-    registers_[index] = std::max(registers_[index], rank);  // a branch would be mispredicted in small sketches
+    registers[index] = std::max(registers[index], rank);  // a branch would be mispredicted in small sketches
   }
   // The number of hashes that need as much memory as the registers.
   size_t max_hashes() const noexcept { return (size_t{1} << precision_) / sizeof(uint64_t); }

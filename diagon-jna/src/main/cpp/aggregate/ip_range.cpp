@@ -65,7 +65,7 @@ class IpRangeAggregator final : public Aggregator {
     }
   }
 
-  double metric(uint32_t, std::string_view) const override { reject_order_by("a range aggregation"); }
+  double metric(uint32_t, std::string_view) override { reject_order_by("a range aggregation"); }
 
  private:
   // Addresses of 16 bytes; empty: no bound.

@@ -38,8 +38,8 @@ class JoinAggregator final : public Aggregator {
     if (!joined_) join();
     buckets_.result(owner, *out.mutable_filters());
   }
-  double metric(uint32_t owner, std::string_view path) const override {
-    if (!joined_) const_cast<JoinAggregator*>(this)->join();  // all documents are collected by now
+  double metric(uint32_t owner, std::string_view path) override {
+    if (!joined_) join();  // all documents are collected by now
     return buckets_.metric(owner, path);
   }
 

@@ -69,7 +69,7 @@ class MatrixStatsAggregator final : public Aggregator {
     partial.mutable_covariances()->Add(stats.covariances.begin(), stats.covariances.end());
   }
 
-  double metric(uint32_t, std::string_view) const override { reject_order_by("a matrix_stats aggregation"); }
+  double metric(uint32_t, std::string_view) override { reject_order_by("a matrix_stats aggregation"); }
 
  private:
   struct Stats {

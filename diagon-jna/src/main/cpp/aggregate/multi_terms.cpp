@@ -81,7 +81,7 @@ class MultiTermsAggregator final : public Aggregator {
     }
   }
 
-  double metric(uint32_t, std::string_view) const override { reject_order_by("a multi_terms aggregation"); }
+  double metric(uint32_t, std::string_view) override { reject_order_by("a multi_terms aggregation"); }
 
  private:
   // Limits the buffer, because a document may have any number of keys.

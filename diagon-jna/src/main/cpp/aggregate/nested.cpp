@@ -46,7 +46,7 @@ class NestedAggregator final : public Aggregator {
   }
 
   void result(uint32_t owner, v1::PartialAggregation& out) override { buckets_.result(owner, *out.mutable_filters()); }
-  double metric(uint32_t owner, std::string_view path) const override { return buckets_.metric(owner, path); }
+  double metric(uint32_t owner, std::string_view path) override { return buckets_.metric(owner, path); }
 
  private:
   const AggregationContext& context_;
@@ -86,7 +86,7 @@ class ReverseNestedAggregator final : public Aggregator {
   }
 
   void result(uint32_t owner, v1::PartialAggregation& out) override { buckets_.result(owner, *out.mutable_filters()); }
-  double metric(uint32_t owner, std::string_view path) const override { return buckets_.metric(owner, path); }
+  double metric(uint32_t owner, std::string_view path) override { return buckets_.metric(owner, path); }
 
  private:
   const AggregationContext& context_;
@@ -107,7 +107,7 @@ class EmptyAggregator final : public Aggregator {
   void begin_segment(size_t) override {}
   void collect(std::span<const uint32_t>, const uint32_t*) override {}
   void result(uint32_t owner, v1::PartialAggregation& out) override { buckets_.result(owner, *out.mutable_filters()); }
-  double metric(uint32_t owner, std::string_view path) const override { return buckets_.metric(owner, path); }
+  double metric(uint32_t owner, std::string_view path) override { return buckets_.metric(owner, path); }
 
  private:
   const AggregationContext context_;

@@ -78,7 +78,7 @@ class PercentilesAggregator final : public StreamingAggregator {
       TDigest(compression_).write(*out.mutable_percentiles());
     reserve_memory(context_, static_cast<uint64_t>(out.percentiles().means_size()) * 16);
   }
-  double metric(uint32_t owner, std::string_view property) const override {
+  double metric(uint32_t owner, std::string_view property) override {
     TDigest* digest = find(owner);
     if (name_ == "median_absolute_deviation")
       return digest == nullptr ? std::numeric_limits<double>::quiet_NaN() : digest->median_absolute_deviation();

@@ -38,9 +38,7 @@ class ProfiledAggregator final : public Aggregator {
                   out.filters().doc_counts_size();
     part_.set_buckets(part_.buckets() + static_cast<uint64_t>(buckets));
   }
-  double metric(uint32_t owner, std::string_view property) const override {
-    return aggregator_->metric(owner, property);
-  }
+  double metric(uint32_t owner, std::string_view property) override { return aggregator_->metric(owner, property); }
 
  private:
   v1::ProfiledPart::Step& step(AggregationStep index) { return *part_.mutable_steps(index); }

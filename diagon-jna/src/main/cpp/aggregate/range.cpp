@@ -136,7 +136,7 @@ class RangeAggregator final : public Aggregator {
     }
   }
 
-  double metric(uint32_t, std::string_view) const override { reject_order_by("a range aggregation"); }
+  double metric(uint32_t, std::string_view) override { reject_order_by("a range aggregation"); }
 
  private:
   // The codes in [from, to).

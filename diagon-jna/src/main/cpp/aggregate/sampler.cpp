@@ -54,8 +54,8 @@ class SamplerAggregator final : public Aggregator {
     out.mutable_filters()->set_doc_counts(0, owner < samples_.size() ? samples_[owner].size() : 0);
   }
 
-  double metric(uint32_t owner, std::string_view path) const override {
-    if (!aggregated_) const_cast<SamplerAggregator*>(this)->aggregate();  // all documents are collected by now
+  double metric(uint32_t owner, std::string_view path) override {
+    if (!aggregated_) aggregate();  // all documents are collected by now
     return buckets_.metric(owner, path);
   }
 

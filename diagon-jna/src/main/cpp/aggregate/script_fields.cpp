@@ -59,9 +59,7 @@ class StreamedScriptAggregator final : public Aggregator {
     }
   }
   void result(uint32_t owner, v1::PartialAggregation& out) override { aggregator_->result(owner, out); }
-  double metric(uint32_t owner, std::string_view property) const override {
-    return aggregator_->metric(owner, property);
-  }
+  double metric(uint32_t owner, std::string_view property) override { return aggregator_->metric(owner, property); }
 
  private:
   AggregationContext context_;
@@ -99,7 +97,7 @@ class ScriptFieldsAggregator final : public Aggregator {
   }
 
   void result(uint32_t owner, v1::PartialAggregation& out) override { replayed().result(owner, out); }
-  double metric(uint32_t owner, std::string_view property) const override { return replayed().metric(owner, property); }
+  double metric(uint32_t owner, std::string_view property) override { return replayed().metric(owner, property); }
 
  private:
   struct Batch {
@@ -124,7 +122,7 @@ class ScriptFieldsAggregator final : public Aggregator {
     return by_segment;
   }
 
-  Aggregator& replayed() const {
+  Aggregator& replayed() {
     if (aggregator_ != nullptr) return *aggregator_;
     snapshot_.emplace(context_);
     auto docs = distinct_docs();
@@ -146,9 +144,9 @@ class ScriptFieldsAggregator final : public Aggregator {
   std::vector<std::pair<const v1::ScriptField*, Script>> scripts_;
   std::vector<std::unique_ptr<const DerivedField>> derived_;
   std::vector<Pass> passes_;
-  mutable std::optional<ScriptedSnapshot> snapshot_;
-  mutable std::optional<AggregationContext> scripted_;
-  mutable std::unique_ptr<Aggregator> aggregator_;
+  std::optional<ScriptedSnapshot> snapshot_;
+  std::optional<AggregationContext> scripted_;
+  std::unique_ptr<Aggregator> aggregator_;
 };
 
 }  // namespace

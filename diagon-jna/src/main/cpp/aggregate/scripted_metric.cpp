@@ -23,7 +23,7 @@ class ScriptedMetricAggregator final : public Aggregator {
     reserve_memory(context_, state.size());
     out.mutable_scripted_metric()->add_states(std::move(state));
   }
-  double metric(uint32_t, std::string_view) const override { reject_order_by("a scripted_metric aggregation"); }
+  double metric(uint32_t, std::string_view) override { reject_order_by("a scripted_metric aggregation"); }
 
  private:
   const AggregationContext& context_;

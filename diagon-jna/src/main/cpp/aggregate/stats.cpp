@@ -121,7 +121,7 @@ class StatsAggregator final : public StreamingAggregator {
     if (extended_ && owner < squares_.size()) partial.set_sum_of_squares(squares_[owner].value);
   }
 
-  double metric(uint32_t owner, std::string_view property) const override {
+  double metric(uint32_t owner, std::string_view property) override {
     Stats stats = owner < stats_.size() ? stats_[owner] : Stats{};
     auto count = static_cast<double>(stats.count);
     if (property.empty() || property == "value") property = name_;
@@ -316,7 +316,7 @@ class SharedStats final : public Aggregator {
   bool can_precompute_segment() const override { return true; }
   bool can_merge() const override { return true; }
   void result(uint32_t owner, v1::PartialAggregation& out) override { collector_.result(owner, out); }
-  double metric(uint32_t owner, std::string_view property) const override {
+  double metric(uint32_t owner, std::string_view property) override {
     return collector_.metric(owner, property.empty() || property == "value" ? name_ : property);
   }
 

@@ -44,7 +44,7 @@ class StringStatsAggregator final : public Aggregator {
     }
   }
 
-  double metric(uint32_t owner, std::string_view property) const override {
+  double metric(uint32_t owner, std::string_view property) override {
     Lengths lengths = owner < lengths_.size() ? lengths_[owner] : Lengths{};
     if (property == "count") return static_cast<double>(lengths.count);
     if (lengths.count == 0) return std::numeric_limits<double>::quiet_NaN();
@@ -86,7 +86,7 @@ class StringStatsAggregator final : public Aggregator {
   ValuesSource source_;
   const Column* column_ = nullptr;
   std::vector<Lengths> lengths_;  // by owner
-  mutable BucketOrds characters_;
+  BucketOrds characters_;
 };
 
 }  // namespace

@@ -30,6 +30,14 @@ const char* aggregation_type(const v1::TermsAggregation& spec) {
   return spec.has_significance() ? "significant_terms" : spec.max_doc_count() != 0 ? "rare_terms" : "terms";
 }
 
+// Bit i of the result is flags[places[i]], which is 0 or 1.
+uint64_t flags_as_bits(const uint8_t* flags, const uint32_t* places) noexcept {
+  uint64_t bits = 0;
+#pragma GCC unroll 64
+  for (int i = 63; i >= 0; --i) bits = 2 * bits + flags[places[i]];
+  return bits;
+}
+
 class TermsAggregator final : public StreamingAggregator {
  public:
   TermsAggregator(const v1::Aggregation& aggregation, const AggregationContext& context)
@@ -153,7 +161,7 @@ class TermsAggregator final : public StreamingAggregator {
     }
   }
 
-  double metric(uint32_t, std::string_view) const override { reject_order_by("a terms aggregation"); }
+  double metric(uint32_t, std::string_view) override { reject_order_by("a terms aggregation"); }
 
  private:
   bool wants_empty_buckets() const { return spec_.min_doc_count() == 0 && spec_.shard_min_doc_count() == 0; }
@@ -181,22 +189,20 @@ class TermsAggregator final : public StreamingAggregator {
     for (uint32_t i = 0; i < buckets.size(); ++i) bucket_of(buckets[i].key) = buckets[i].bucket = i;
     std::vector<uint8_t> is_wanted(keys_.size());  // fits into a faster cache than by_key
     for (const Candidate& each : buckets) is_wanted[static_cast<size_t>(&bucket_of(each.key) - by_key.data())] = 1;
-    auto select_single = [&](std::span<const uint32_t> docs) {
-      docs = read_places({docs, nullptr}).docs;
-      uint32_t* const codes = batch_.codes.data();
-      matched_.resize(docs.size());
-      uint32_t* const positions = matched_.data();
-      size_t count = 0;
-      for (uint32_t i = 0; i < docs.size(); ++i) {  // without a branch, which would often be mispredicted
-        positions[count] = i;
-        count += is_wanted[codes[i]];
-      }
-      matched_buckets_.resize(count);
-      for (size_t i = 0; i < count; ++i) {
-        matched_buckets_[i] = by_key[codes[positions[i]]];
-        positions[i] = docs[positions[i]];
-      }
-      matched_.resize(count);
+    std::array<uint32_t, kBatch> listed;
+    // Tests the keys of all documents without a branch, also of those that do not match.
+    auto select_many = [&](const DocWindow& window) {
+      alignas(64) std::array<uint32_t, kBatch> places;
+      column_->codes.read(window.from, window.size, places.data());
+      to_places({places.data(), window.size});
+      std::fill(places.begin() + window.size, places.begin() + window.word_count() * 64, 0);
+      std::array<uint64_t, kBatch / 64> words;
+      for (uint32_t w = 0; w < window.word_count(); ++w)
+        words[w] = window.words[w] & flags_as_bits(is_wanted.data(), &places[w * 64]);
+      matched_.assign(listed.data(),
+                      listed.data() + list_bits(words.data(), window.word_count(), window.from, listed.data()));
+      matched_buckets_.resize(matched_.size());
+      for (size_t i = 0; i < matched_.size(); ++i) matched_buckets_[i] = by_key[places[matched_[i] - window.from]];
     };
     auto select_any = [&](std::span<const uint32_t> docs) {
       matched_.clear();
@@ -216,11 +222,15 @@ class TermsAggregator final : public StreamingAggregator {
             if (keys_.missing()) add(i, *keys_.missing());
           });
     };
-    deferred_->replay([this](size_t segment) { begin_segment(segment); },
-                      [&](std::span<const uint32_t> docs) {
-                        column_ != nullptr && column_->is_dense() ? select_single(docs) : select_any(docs);
-                        sub_aggregators_.collect(matched_, matched_buckets_.data());
-                      });
+    deferred_->replay(
+        [this](size_t segment) { begin_segment(segment); },
+        [&](const DocWindow& window) {
+          if (column_ != nullptr && column_->is_dense() && window.count >= window.size / 16)
+            select_many(window);
+          else
+            select_any({listed.data(), list_bits(window.words, window.word_count(), window.from, listed.data())});
+          sub_aggregators_.collect(matched_, matched_buckets_.data());
+        });
   }
 
   // key_of(i, value) is empty if this value of docs[i] does not count.
@@ -260,17 +270,17 @@ class TermsAggregator final : public StreamingAggregator {
     return column_ != nullptr && !column_->multi_valued() && keys_.size() != 0 && !filter_.active() && !duplicates_ &&
            (column_->is_dense() || !keys_.missing());
   }
-  // Sets batch_ to the keys, counted from the first one, of the documents that have a value. Returns these.
-  OwnedDocs read_places(OwnedDocs all) {
-    const OwnedDocs with = batch_.read(*column_, all);
+  // Replaces codes of the column by their keys, counted from the first one.
+  void to_places(std::span<uint32_t> codes) const {
     const uint32_t* map = keys_.map();
     const auto shift =
         static_cast<uint32_t>(static_cast<uint64_t>(column_->base) - static_cast<uint64_t>(keys_.first()));
-    for (uint32_t& code : batch_.codes) code = map == nullptr ? code + shift : map[code];
-    return with;
+    if (map == nullptr && shift == 0) return;
+    for (uint32_t& code : codes) code = map == nullptr ? code + shift : map[code];
   }
   void collect_single(std::span<const uint32_t> docs, const uint32_t* owners) {
-    const OwnedDocs with = read_places({docs, owners});
+    const OwnedDocs with = batch_.read(*column_, {docs, owners});
+    to_places(batch_.codes);
     matched_buckets_.resize(with.docs.size());
     buckets_.count_all(batch_.codes, with.owners, matched_buckets_.data());
     sub_aggregators_.collect(with.docs, matched_buckets_.data());

@@ -49,7 +49,7 @@ class ValueCountAggregator final : public StreamingAggregator {
     out.mutable_stats()->set_min(std::numeric_limits<double>::infinity());
     out.mutable_stats()->set_max(-std::numeric_limits<double>::infinity());
   }
-  double metric(uint32_t owner, std::string_view) const override {
+  double metric(uint32_t owner, std::string_view) override {
     return owner < counts_.size() ? static_cast<double>(counts_[owner]) : 0;
   }
 

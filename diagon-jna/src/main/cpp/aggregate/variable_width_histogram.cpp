@@ -60,7 +60,7 @@ class VariableWidthHistogramAggregator final : public Aggregator {
     }
   }
 
-  double metric(uint32_t, std::string_view) const override { reject_order_by("a histogram"); }
+  double metric(uint32_t, std::string_view) override { reject_order_by("a histogram"); }
 
  private:
   struct Match {

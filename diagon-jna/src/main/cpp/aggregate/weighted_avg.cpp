@@ -51,7 +51,7 @@ class WeightedAverageAggregator final : public Aggregator {
     out.mutable_stats()->set_weight(sums.weights.value);
   }
 
-  double metric(uint32_t owner, std::string_view) const override {
+  double metric(uint32_t owner, std::string_view) override {
     Sums sums = owner < sums_.size() ? sums_[owner] : Sums{};
     return sums.values.value / sums.weights.value;
   }

@@ -38,7 +38,7 @@ class TopHitsAggregator final : public Aggregator {
     out.set_top_hits(hits.SerializeAsString());
   }
 
-  double metric(uint32_t, std::string_view) const override { reject_order_by("a top_hits aggregation"); }
+  double metric(uint32_t, std::string_view) override { reject_order_by("a top_hits aggregation"); }
 
  private:
   const AggregationContext& context_;

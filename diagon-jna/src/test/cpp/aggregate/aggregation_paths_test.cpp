@@ -401,6 +401,36 @@ TEST_F(AggregationPathsTest, TopLevelTermsFindTheBestMetricsLikeThoseInABucket) 
   }
 }
 
+// Top-level terms may find their documents in a second pass, and few buckets mark terms in bits. The other request has
+// neither way, because its terms are in a bucket and its cardinality has a missing value.
+TEST_F(AggregationPathsTest, BucketsCountTheSameDistinctTermsInEachWay) {
+  for (int i = 0; i < 7000; ++i) {
+    fixture_.index(std::to_string(i % 6900), R"({"number":)" + std::to_string(pick(500) - i / 100) + R"(,"price":)" +
+                                                 std::to_string(pick(1 + i / 100)) + R"(,"tag":)" +
+                                                 std::to_string(pick(i < 5000 ? 600 : 20)) + "}");
+    if (i == 4999 || i == 6999) fixture_.shard().refresh();
+  }
+  for (int round = 0; round < 30; ++round) {
+    SCOPED_TRACE(round);
+    v1::ShardSearchRequest top, within;
+    v1::Aggregation& a = *top.add_aggregations();
+    a.mutable_terms()->mutable_source()->set_field(
+        std::array{"tag", "number", "price"}[static_cast<size_t>(round % 3)]);
+    a.mutable_terms()->set_shard_size(1 + static_cast<uint32_t>(pick(25)));
+    a.mutable_terms()->set_min_doc_count(1);
+    a.mutable_terms()->add_order()->set_path(round % 2 == 0 ? "_count" : "m");
+    a.add_sub_aggregations()->set_name("m");
+    auto& distinct = *a.mutable_sub_aggregations(0)->mutable_cardinality();
+    distinct.mutable_source()->set_field("tag");
+    distinct.set_precision_threshold(pick(2) == 0 ? 20 : 3000);
+    const v1::PartialAggregation found = answer(top);
+    distinct.mutable_source()->mutable_missing()->set_string_value("none");
+    within.add_aggregations()->mutable_filters()->add_filters()->mutable_match_all();
+    *within.mutable_aggregations(0)->add_sub_aggregations() = a;
+    expect_same(found, answer(within).filters().sub_aggregations(0));
+  }
+}
+
 TEST_F(AggregationPathsTest, WindowsFindThePageOfACompositeThatListsFind) {
   fill_single_values();
   for (int round = 0; round < 100; ++round) {

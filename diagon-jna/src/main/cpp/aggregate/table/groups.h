@@ -22,7 +22,7 @@ class GroupsAggregator final : public Aggregator {
   bool can_merge() const override { return true; }
   void merge(Aggregator& other, std::span<const uint32_t> owners) override;
   void result(uint32_t owner, v1::PartialAggregation& out) override;
-  double metric(uint32_t, std::string_view) const override { reject_argument("a table is no metric"); }
+  double metric(uint32_t, std::string_view) override { reject_argument("a table is no metric"); }
 
  private:
   // Above this size, the shard asks for partitions. It leaves room for growth and for a merge in the default budget.

@@ -57,7 +57,7 @@ class RowsAggregator final : public Aggregator {
     shard.set_bytes(std::max(writer.bytes(), matches_ * row_bytes_));
     if (writer.is_full()) shard.clear_tables();
   }
-  double metric(uint32_t, std::string_view) const override { reject_argument("a table is no metric"); }
+  double metric(uint32_t, std::string_view) override { reject_argument("a table is no metric"); }
 
  private:
   bool has_too_many() const noexcept { return spec_.max_bytes() != 0 && matches_ * row_bytes_ > spec_.max_bytes(); }
