@@ -61,6 +61,27 @@ class ManyShardHitsTest extends SharedClusterTest {
     }
 
     @Test
+    void topHitsOfBucketsDoNotDependOnTheBatches() throws Exception {
+        String search = """
+                {"size": 0, "aggs": {"a": {"histogram": {"field": "id", "interval": 70}, "aggs": {"b": {"top_hits": {
+                   "from": 2, "size": 5, "sort": ["id", "_index"], "track_scores": true}}}}}}""";
+        JsonNode batched = json("POST", "/hits-*/_search?batched_reduce_size=2", search);
+        assertThat(batched.get("num_reduce_phases").asInt()).isGreaterThan(1);
+        assertThat(batched.get("aggregations"))
+                .isEqualTo(json("POST", "/hits-*/_search?max_concurrent_shard_requests=1", search)
+                        .get("aggregations"));
+    }
+
+    @Test
+    void onlyTheShardsOfThePageFetch() {
+        rest.search("hits-*", "{\"size\": 11, \"sort\": \"_index\", \"stats\": [\"page\"]}");
+        assertThat(rest.get("/hits-*/_stats/search?groups=page")
+                        .at("/_all/total/search/groups/page/fetch_total")
+                        .asInt())
+                .isOne();
+    }
+
+    @Test
     void aScrollOfUnevenShardsHasFullPagesInOrder() throws Exception {
         int size = DOCUMENTS / 4;
         List<JsonNode> hits = new ArrayList<>();

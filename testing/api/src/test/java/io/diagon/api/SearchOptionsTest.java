@@ -177,12 +177,27 @@ class SearchOptionsTest extends SharedClusterTest {
         String before = send("GET", queries, "");
         String recent = "{\"query\": {\"range\": {\"at\": {\"gte\": \"2018-01-01\"}}}}";
         assertThat(send("POST", search, recent)).isEqualTo(shards(2, 1));
+        String plain = search.replace("pre_filter_shard_size=1&", "");
+        assertThat(send("POST", plain, recent)).isEqualTo(shards(0, 1));
+        assertThat(send("POST", plain + "&sort=at", recent)).isEqualTo(shards(2, 1));
+        assertThat(send("POST", plain, """
+                {"query": {"range": {"at": {"gte": "2018-01-01"}}}, "aggs": {"a": {"terms": {"field": "at"},
+                  "aggs": {"b": {"bucket_script": {"buckets_path": "_count", "script": "1"}}}}}}
+                """)).isEqualTo(shards(0, 1));
         assertThat(send("GET", queries, "")).as("a skipped shard runs no query").isEqualTo(before);
         send("PUT", "/dated-2017/_doc/late?refresh=true", "{\"at\": [\"2010-01-01\", \"2020-01-01\"]}");
         assertThat(send("POST", search, recent)).isEqualTo(shards(1, 2));
+        assertThat(send("POST", plain, recent)).isEqualTo(shards(0, 2));
         assertThat(send("POST", search, """
                 {"query": {"bool": {"filter": [{"range": {"at": {"gt": "2019-01-01"}}},
                   {"range": {"at": {"lt": "2011-01-01"}}}]}}}""")).isEqualTo(shards(2, 1));
+
+        rest.put("/dated-2016,dated-2018/_mapping", "{\"properties\": {\"n\": {\"type\": \"long\"}}}");
+        assertThat(rest.post(plain, """
+                {"query": {"range": {"at": {"gte": "2019-01-01"}}}, "post_filter": {"term": {"n": "x"}}}
+                """).at("/_shards/failed").asInt())
+                .as("shards that count as searched report their errors")
+                .isEqualTo(2);
     }
 
     private static String shards(int skipped, int hits) {

@@ -37,6 +37,9 @@ class TwoClustersTest {
     private static final int DOCUMENTS = 300;
     private static final int SEARCHES = Integer.getInteger("diagon.searches", 2000);
     private static final String BOTH = "/random1,west:random3/_search";
+    /** Each part of {@link #BOTH} has one index, and so skips no shard. */
+    private static final String LOCAL = "/random1,random3/_search?pre_filter_shard_size=6";
+
     private static final String TASKS = "/_tasks?actions=indices:data/read/search";
     private static final RandomSource random = RandomSource.avoidingDifferences(Suite.seed());
     private static LocalCluster west;
@@ -84,7 +87,7 @@ class TwoClustersTest {
                 .limit(SEARCHES)
                 .forEach(search -> {
                     long before = remoteCalls();
-                    RestClient.Response expected = east.send("POST", "/random1,random3/_search", search);
+                    RestClient.Response expected = east.send("POST", LOCAL, search);
                     RestClient.Response actual = east.send("POST", BOTH, search);
                     String difference = RandomRolesTest.difference("", comparable(expected), comparable(actual));
                     if (difference != null) {

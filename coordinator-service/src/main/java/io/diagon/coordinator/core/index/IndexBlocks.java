@@ -9,6 +9,7 @@ import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.settings.IndexSettings;
 import io.diagon.settings.Setting;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -64,6 +65,11 @@ public final class IndexBlocks {
     }
 
     private IndexBlocks() {}
+
+    /** Whether a setting of the index blocks writes. */
+    public static boolean isReadOnly(IndexMetadata index) {
+        return Arrays.stream(Block.values()).anyMatch(block -> block.holds(index, Level.WRITE));
+    }
 
     /**
      * @throws SearchException DISK_FULL if only the flood-stage block forbids the operation, otherwise CLUSTER_BLOCK

@@ -1,5 +1,6 @@
 package io.diagon.datanode.api.search;
 
+import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.ByteString;
 import io.diagon.datanode.base.admission.ResponseMemory;
 import io.diagon.datanode.base.admission.ScriptPool;
@@ -22,7 +23,9 @@ import io.diagon.protocol.node.NodeStatisticsRequest;
 import io.diagon.protocol.node.ShardResult;
 import io.diagon.protocol.node.ShardTarget;
 import io.diagon.tracing.Trace;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -60,6 +63,7 @@ public final class FetchPhase {
     public List<CompletableFuture<ShardResult>> fetch(
             NodeFetchRequest request, Cancellation cancellation, ResponseMemory memory) {
         Trace trace = Trace.current();
+        Tasks tasks = new Tasks(request.getShardsCount());
         int shape = request.getFetchSpec().hashCode();
         return request.getShardsList().stream()
                 .map(fetch -> {
@@ -90,7 +94,7 @@ public final class FetchPhase {
                     return answer(
                             target,
                             first.thenCompose(last -> last.needs(Threads.WORKERS)
-                                            ? run(threads(target), () -> Attempt.of(plain))
+                                            ? run(tasks.of(target), () -> Attempt.of(plain))
                                             : first)
                                     .thenCompose(last -> last.needs(Threads.SCRIPTS)
                                             ? run(scripts.threads()::execute, scripted)
@@ -106,8 +110,26 @@ public final class FetchPhase {
         }));
     }
 
-    private Executor threads(ShardTarget target) {
-        return pool.orRemote(readers.mayWait(target, shards))::execute;
+    /** Lets the shards of one request share {@link QueryPhase#MAX_TASKS} places in each queue. Not thread-safe. */
+    private final class Tasks {
+        private record Place(WorkerPool threads, int number) {}
+
+        private final Map<Place, Executor> places = new HashMap<>();
+        private final int shardCount;
+        private int started;
+
+        Tasks(int shardCount) {
+            this.shardCount = shardCount;
+        }
+
+        Executor of(ShardTarget target) {
+            WorkerPool threads = pool.orRemote(readers.mayWait(target, shards));
+            return shardCount <= QueryPhase.MAX_TASKS
+                    ? threads::execute
+                    : places.computeIfAbsent(
+                            new Place(threads, started++ % QueryPhase.MAX_TASKS),
+                            _ -> MoreExecutors.newSequentialExecutor(threads::execute));
+        }
     }
 
     private ByteString read(ShardTarget target, Function<IndexShard, ByteString> work) {
@@ -122,11 +144,12 @@ public final class FetchPhase {
 
     /** Collects term statistics. Returns one future for each target, in the order of the request. */
     public List<CompletableFuture<ShardResult>> statistics(NodeStatisticsRequest request) {
+        Tasks tasks = new Tasks(request.getTargetsCount());
         return request.getTargetsList().stream()
                 .map(target -> answer(
                         target,
                         run(
-                                threads(target),
+                                tasks.of(target),
                                 () -> read(target, shard -> {
                                     try (ReaderLeases.Lease lease = readers.use(shard, target.getReaderId(), 0)) {
                                         return lease.searcher().statistics(request.getShardSearchRequest());

@@ -60,7 +60,7 @@ public final class QueryPhase {
      * A request has at most this many tasks. More would spread its work better, but one request over many indices would
      * fill the queue.
      */
-    private static final int MAX_TASKS = 64;
+    static final int MAX_TASKS = 64;
 
     private static final Attempt<ShardResult> IN_POOL = new Attempt.Again<>(Threads.WORKERS);
 
@@ -360,12 +360,14 @@ public final class QueryPhase {
             if (known != null) {
                 return new Attempt.Done<>(result().setResponse(known).build());
             }
-            List<ShardCounters.Operation> counters = shard.counters()
-                    .ofSearch(
-                            shared.request.getStatsGroupsList(),
-                            shared.request.getOnlySuggests()
-                                    ? ShardCounters.Group::suggest
-                                    : ShardCounters.Group::query);
+            List<ShardCounters.Operation> counters = shared.timeFilter != null
+                    ? List.of()
+                    : shard.counters()
+                            .ofSearch(
+                                    shared.request.getStatsGroupsList(),
+                                    shared.request.getOnlySuggests()
+                                            ? ShardCounters.Group::suggest
+                                            : ShardCounters.Group::query);
             counters.forEach(counter -> counter.begin(1));
             try (ReaderLeases.Lease lease =
                     readers.use(shard, target.getReaderId(), shared.request.getKeepAliveMillis())) {

@@ -21,11 +21,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Answers one can-match request from the time ranges of its shards, without searching them. The ranges are those of the
- * reader that a search would use, so a late document counts as soon as it is searchable. A coordinator has no such
- * proof, because its cluster state may be older than a write. Thread-safe.
+ * reader that a search would use, so a late document counts as soon as it is searchable. Thread-safe.
  */
 final class TimeFilter {
-    private static final ByteString HAS_MATCH = ShardSearchResponse.newBuilder()
+    private static final ByteString MAY_MATCH = ShardSearchResponse.newBuilder()
             .setTopHits(TopHits.newBuilder().setTotalHits(1))
             .build()
             .toByteString();
@@ -45,12 +44,12 @@ final class TimeFilter {
         }
     }
 
-    /** Returns the response of a shard with these ranges; null if they do not decide. */
+    /** Returns the response of a shard with these ranges; null if no filter is on their fields. */
     @Nullable
     ByteString answer(IndexMapping mapping, List<TimeRange> ranges) {
-        List<Query> filters = search.getQuery().getBool().getFilterList();
-        int covering = 0;
-        for (Query filter : filters) {
+
+        boolean overlaps = false;
+        for (Query filter : search.getQuery().getBool().getFilterList()) {
             if (filter.hasMatchNone()) {
                 return ByteString.EMPTY;
             }
@@ -65,10 +64,10 @@ final class TimeFilter {
                 if (wanted.getMax() < range.getMin() || wanted.getMin() > range.getMax()) {
                     return ByteString.EMPTY;
                 }
-                covering += wanted.getMin() <= range.getMin() && wanted.getMax() >= range.getMax() ? 1 : 0;
+                overlaps = true;
             }
         }
-        return covering > 0 && covering == filters.size() ? HAS_MATCH : null;
+        return overlaps ? MAY_MATCH : null;
     }
 
     private static @Nullable FieldMapping indexed(IndexMapping mapping, String name) {

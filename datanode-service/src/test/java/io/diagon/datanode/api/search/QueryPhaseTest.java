@@ -125,6 +125,20 @@ class QueryPhaseTest {
                     .query(request.build(), System.nanoTime(), new Cancellation(), memory());
             engine.release();
             assertThat(response.join().getResultsList()).hasSize(1000).allMatch(ShardResult::hasResponse);
+
+            NodeFetchRequest.Builder fetch = NodeFetchRequest.newBuilder();
+            long generation = response.join().getResults(0).getReaderGeneration();
+            request.getTargetsList()
+                    .forEach(target -> fetch.addShardsBuilder()
+                            .setTarget(target)
+                            .setReaderGeneration(generation)
+                            .addDocs(0));
+            CompletableFuture<Void> queued = new CompletableFuture<>();
+            wide.execute(queued::join);
+            var fetched = new FetchPhase(shards, wide, scripts, shortTasks, readers, ShardObserver.NONE)
+                    .fetch(fetch.build(), new Cancellation(), memory());
+            queued.complete(null);
+            assertThat(fetched).allMatch(result -> result.join().hasResponse());
         }
     }
 

@@ -10,8 +10,8 @@ import java.util.List;
 
 /**
  * Collects the encoded aggregations of some shards, and merges them into an unfinished result, for a later reduce with
- * the other shards. The response is that of one reduce, but for the rounding of sums and for t-digests of many shards.
- * Not thread-safe.
+ * the other shards. The response is that of one reduce, but for the rounding of sums, for t-digests of many shards
+ * and for equal top hits. Not thread-safe.
  */
 public final class PartialReduce {
     /** A merge takes about this many times the memory of its encoded input. */
@@ -47,15 +47,24 @@ public final class PartialReduce {
     public static boolean paysEarly(List<Aggregation> aggregations) {
         return !aggregations.isEmpty()
                 && !aggregations.stream().allMatch(each -> each.hasTable() || each.hasAutoHistogram())
-                && !dependsOnShardOrder(aggregations);
+                && !dependsOnShardOrder(aggregations, false);
     }
 
-    /** Equal hits, and the states of scripts, are in the order of their shards. A merged result has lost it. */
-    private static boolean dependsOnShardOrder(List<Aggregation> aggregations) {
+    /**
+     * Equal hits, and the states of scripts, are in the order of their shards. A merged result has lost it. As in
+     * OpenSearch, that does not hold for the hits of terms and histograms, which are too many to wait for all shards.
+     */
+    private static boolean dependsOnShardOrder(List<Aggregation> aggregations, boolean inManyBuckets) {
         return aggregations.stream()
-                .anyMatch(each -> each.hasTopHits()
+                .anyMatch(each -> (each.hasTopHits() && !inManyBuckets)
                         || each.hasScriptedMetric()
-                        || dependsOnShardOrder(each.getSubAggregationsList()));
+                        || dependsOnShardOrder(
+                                each.getSubAggregationsList(),
+                                inManyBuckets
+                                        || each.hasTerms()
+                                        || each.hasComposite()
+                                        || each.hasHistogram()
+                                        || each.hasDateHistogram()));
     }
 
     /**

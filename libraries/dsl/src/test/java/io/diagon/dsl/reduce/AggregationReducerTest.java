@@ -261,10 +261,12 @@ class AggregationReducerTest {
     }
 
     @Test
-    void topHitsWaitForAllShards() {
-        Aggregation.Builder withHits = terms(1).toBuilder();
-        withHits.addSubAggregationsBuilder().setTopHits(ByteString.EMPTY);
-        assertThat(PartialReduce.paysEarly(List.of(terms(1), withHits.build()))).isFalse();
+    void onlyTheTopHitsOfManyBucketsMergeEarly() {
+        Aggregation hits = Aggregation.newBuilder().setTopHits(ByteString.EMPTY).build();
+        assertThat(PartialReduce.paysEarly(List.of(terms(1), hits))).isFalse();
+        assertThat(PartialReduce.paysEarly(
+                        List.of(terms(1).toBuilder().addSubAggregations(hits).build())))
+                .isTrue();
     }
 
     @Test

@@ -39,6 +39,12 @@ public record Deadline(long nanoTime, long shardNanoTime) {
         return Math.max(1, TimeUnit.NANOSECONDS.toMillis(shardNanoTime - System.nanoTime()));
     }
 
+    /** The deadline of an earlier phase, which leaves half of the remaining time. */
+    public Deadline halved() {
+        long end = shardNanoTime == 0 ? nanoTime : shardNanoTime;
+        return new Deadline(end - (end - System.nanoTime()) / 2, shardNanoTime);
+    }
+
     /** The deadline of a later phase, which has some time even if the phase before has used it all up. */
     public Deadline extended(Duration minRemaining) {
         long remaining = Math.max(minRemaining.toNanos(), shardNanoTime == 0 ? 0 : nanoTime - shardNanoTime);

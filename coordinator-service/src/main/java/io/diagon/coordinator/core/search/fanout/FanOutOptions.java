@@ -3,7 +3,8 @@ package io.diagon.coordinator.core.search.fanout;
 /**
  * How a search treats many shards.
  *
- * @param preFilterShardSize with more shards than this, those without values in the ranges of the query are skipped
+ * @param preFilterShardSize with more shards than this, those without values in the ranges of the query are skipped.
+ *     By default, fewer shards of several indices are skipped too, by ranges of dates
  * @param batchedReduceSize the aggregations of at most this many shards are kept in memory at once
  * @param shardsPerNode a node searches at most this many shards of the search at once
  */

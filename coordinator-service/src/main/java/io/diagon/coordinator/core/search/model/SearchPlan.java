@@ -57,6 +57,9 @@ public record SearchPlan(
 
     /** @param ordinals of the shards that are skipped */
     public SearchPlan without(Set<Integer> ordinals) {
+        if (ordinals.isEmpty()) {
+            return this;
+        }
         List<PlannedShard> left = shards.stream()
                 .filter(shard -> !ordinals.contains(shard.ordinal()))
                 .toList();

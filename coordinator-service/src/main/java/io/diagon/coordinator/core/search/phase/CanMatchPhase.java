@@ -3,23 +3,35 @@ package io.diagon.coordinator.core.search.phase;
 import io.diagon.cluster.Uploads;
 import io.diagon.coordinator.core.cluster.PendingResult;
 import io.diagon.coordinator.core.cluster.TimedPhase;
+import io.diagon.coordinator.core.index.IndexBlocks;
+import io.diagon.coordinator.core.search.fanout.FanOutOptions;
+import io.diagon.coordinator.core.search.fanout.PlannedShard;
 import io.diagon.coordinator.core.search.model.SearchPlan;
+import io.diagon.coordinator.core.search.model.SearchRequest;
 import io.diagon.coordinator.core.search.model.ShardQueryResult;
 import io.diagon.dsl.reduce.TermsKind;
-import io.diagon.dsl.reduce.pipeline.PipelineReducer;
+import io.diagon.index.FieldTypes;
 import io.diagon.protocol.aggregation.Aggregation;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.mapping.FieldMapping;
+import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.query.BoolQuery;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.ShardSearchRequest;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Finds the shards that a search can skip, because no document is in the ranges that its query requires. The shards
- * search for these ranges alone and stop at the first match, which costs little where the index has the smallest and
- * largest values of its blocks.
+ * Finds the shards that a search can skip, because no document is in the ranges that its query requires. Each node
+ * answers for all its shards at once, mostly from their time ranges. The cluster state cannot replace that call: it may
+ * be older than a write, even to an idle or read-only index.
  */
 final class CanMatchPhase {
     private final QueryPhase queryPhase;
@@ -29,20 +41,69 @@ final class CanMatchPhase {
     }
 
     PendingResult<SearchRun> start(SearchRun run) {
-        return isUseful(run.plan())
-                ? PendingResult.blocking(
-                        () -> run.with(run.cost().measure(TimedPhase.CAN_MATCH, () -> skipShards(run))))
-                : PendingResult.done(run);
+        SearchPlan plan = run.plan();
+        ShardSearchRequest search = plan.body().getShard();
+        boolean isPreFiltered = plan.shards().size() > preFilterSize(plan) || hasIdleIndices(plan);
+        if (!(isPreFiltered || spansTime(plan)) || !maySkip(plan)) {
+            return PendingResult.done(run);
+        }
+        long start = System.nanoTime();
+        Query ranges = Query.newBuilder()
+                .setBool(BoolQuery.newBuilder()
+                        .addAllFilter(requiredRanges(search.getQuery()).toList()))
+                .build();
+        SearchPlan filter =
+                plan.withRequest(probe(ranges, search.getNowMillis()).build());
+        // A node that does not answer must leave time for the search of the others.
+        return queryPhase.start(filter, run.deadline().halved(), run.tracked()).then(results -> {
+            Set<Integer> skipped = skippedShards(plan, results, !isPreFiltered);
+            run.cost().add(TimedPhase.CAN_MATCH, System.nanoTime() - start);
+            return isPreFiltered || reportsFewShards(plan) ? run.with(plan.without(skipped)) : run.omitting(skipped);
+        });
     }
 
-    private static boolean isUseful(SearchPlan plan) {
+    private static boolean maySkip(SearchPlan plan) {
         ShardSearchRequest search = plan.body().getShard();
-        return (plan.shards().size() > plan.request().options().fanOut().preFilterShardSize() || hasIdleIndices(plan))
-                && !plan.request().options().statistics()
-                && !PipelineReducer.hasScripts(plan.body().getAggregationsList())
+        return !plan.request().options().statistics()
                 && !search.hasDerived()
                 && readsOnlyMatches(search)
+                && !hasScriptedMetric(search.getAggregationsList())
                 && requiredRanges(search.getQuery()).findAny().isPresent();
+    }
+
+    /** Its reduce script sees the state of each shard. */
+    private static boolean hasScriptedMetric(List<Aggregation> aggregations) {
+        return aggregations.stream()
+                .anyMatch(each -> each.hasScriptedMetric() || hasScriptedMetric(each.getSubAggregationsList()));
+    }
+
+    private static int preFilterSize(SearchPlan plan) {
+        return plan.request().options().fanOut().preFilterShardSize();
+    }
+
+    /** Whether the search has a range of dates over several indices, and their time ranges may answer. */
+    private static boolean spansTime(SearchPlan plan) {
+        List<SearchRequest.Target> targets = plan.request().targets();
+        return targets.size() > 1
+                && plan.shards().size() > 1
+                && preFilterSize(plan) == FanOutOptions.DEFAULT.preFilterShardSize()
+                && plan.requests().stream()
+                        .allMatch(each -> each.getRestriction().isEmpty() && !each.getProfile())
+                && requiredRanges(plan.body().getShard().getQuery())
+                        .anyMatch(range -> targets.stream().anyMatch(target -> isOfDates(range, target.index())));
+    }
+
+    private static boolean isOfDates(Query range, IndexMetadata index) {
+        FieldMapping field = FieldTypes.find(
+                index.getMapping().getPropertiesList(), range.getRange().getField());
+        return field != null && (field.getType() == FieldType.DATE || field.getType() == FieldType.DATE_NANOS);
+    }
+
+    /** Whether OpenSearch has {@code _shards.skipped} for this search with any number of shards. */
+    private static boolean reportsFewShards(SearchPlan plan) {
+        ShardSearchRequest search = plan.body().getShard();
+        return (search.getSortCount() > 0 && search.getSort(0).hasField())
+                || plan.request().targets().stream().anyMatch(target -> IndexBlocks.isReadOnly(target.index()));
     }
 
     /** A suspended shard answers this phase without a request to its repository. */
@@ -72,24 +133,39 @@ final class CanMatchPhase {
                 .setNowMillis(nowMillis);
     }
 
-    /** Returns the plan without the shards that have no match. One shard always stays, to return an empty result. */
-    private SearchPlan skipShards(SearchRun run) {
-        SearchPlan plan = run.plan();
-        ShardSearchRequest search = plan.body().getShard();
-        Query ranges = Query.newBuilder()
-                .setBool(BoolQuery.newBuilder()
-                        .addAllFilter(requiredRanges(search.getQuery()).toList()))
-                .build();
-        SearchPlan filter =
-                plan.withRequest(probe(ranges, search.getNowMillis()).build());
-        Set<Integer> skipped = queryPhase.start(filter, run.deadline(), run.tracked()).finish().shardResults().stream()
+    /**
+     * Returns the ordinals of the shards without a match. One shard always stays, to return an empty result. It is not
+     * idle, if possible.
+     *
+     * @param keepsEachMapping one stays for each mapping, because errors and the formats of values depend on that
+     */
+    private static Set<Integer> skippedShards(SearchPlan plan, QueryPhase.Results results, boolean keepsEachMapping) {
+        Set<Integer> skipped = results.shardResults().stream()
                 .filter(CanMatchPhase::isEmpty)
                 .map(result -> result.shard().ordinal())
-                .collect(Collectors.toSet());
-        if (skipped.size() == plan.shards().size()) {
-            skipped.remove(plan.shards().getFirst().ordinal());
+                .collect(Collectors.toCollection(HashSet::new));
+        if (!keepsEachMapping && skipped.size() < plan.shards().size()) {
+            return skipped;
         }
-        return plan.without(skipped);
+        Map<String, Integer> mappings = new HashMap<>();
+        Set<String> idle = new HashSet<>();
+        for (SearchRequest.Target target : plan.request().targets()) {
+            IndexMetadata index = target.index();
+            if (keepsEachMapping) {
+                mappings.put(
+                        index.getUuid(), index.getMapping().getPropertiesList().hashCode());
+            } else if (Uploads.isIdle(index, 0)) {
+                idle.add(index.getUuid());
+            }
+        }
+        Comparator<PlannedShard> cost = Comparator.comparing((PlannedShard shard) -> skipped.contains(shard.ordinal()))
+                .thenComparing(shard -> idle.contains(shard.id().getIndexUuid()));
+        plan.shards().stream()
+                .collect(Collectors.groupingBy(
+                        shard -> mappings.getOrDefault(shard.id().getIndexUuid(), 0)))
+                .values()
+                .forEach(alike -> skipped.remove(Collections.min(alike, cost).ordinal()));
+        return skipped;
     }
 
     private static boolean isEmpty(ShardQueryResult result) {

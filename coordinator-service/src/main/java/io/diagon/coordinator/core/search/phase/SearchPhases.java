@@ -28,6 +28,7 @@ import io.diagon.script.ScriptThreads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -177,7 +178,7 @@ public final class SearchPhases {
         FeatureGate.PROTOCOL.check(plan.body(), level);
         plan.requests().forEach(request -> FeatureGate.PROTOCOL.check(request, level));
         Deadline deadline = Deadline.of(plan.request().nanoTime(), plan.body().getTimeoutMillis(), defaultTimeout);
-        return new SearchRun(plan, deadline, new TrackedRequest(crashes, () -> fingerprint(plan)), 1);
+        return new SearchRun(plan, deadline, new TrackedRequest(crashes, () -> fingerprint(plan)), 1, Set.of());
     }
 
     private static RequestFingerprint fingerprint(SearchPlan plan) {
@@ -204,11 +205,16 @@ public final class SearchPhases {
         return statistics;
     }
 
+    /** An invalid search runs again on the omitted shards too, so that each of them reports its failure. */
     private PendingResult<SearchRun.Queried> query(SearchRun run, ReaderRenewal.HeldReaders readers) {
         long start = System.nanoTime();
         return queryPhase
-                .start(run.plan(), run.deadline(), run.tracked(), readers::add)
-                .then(results -> new SearchRun.Queried(run, results, start));
+                .start(run.plan().without(run.omitted()), run.deadline(), run.tracked(), readers::add)
+                .thenStart(results -> !run.omitted().isEmpty()
+                                && results.failures().stream()
+                                        .anyMatch(each -> each.code().status() == 400)
+                        ? query(run.omitting(Set.of()), readers)
+                        : PendingResult.done(new SearchRun.Queried(run, results, start)));
     }
 
     private PendingResult<SearchResponse> fetch(SearchRun.Reduced reduced, List<SearchHit> hits) {
