@@ -37,6 +37,16 @@ public final class SortKeyComparator implements Comparator<SortKey> {
         return 0;
     }
 
+    /** Compares keys that have a long for each field. */
+    public int compare(long[] left, long[] right) {
+        for (int i = 0; i < left.length; i++) {
+            if (left[i] != right[i]) {
+                return (left[i] < right[i]) == fields.get(i).getDescending() ? 1 : -1;
+            }
+        }
+        return 0;
+    }
+
     /** Missing values come first or last independent of the sort direction. */
     private static int compareMissing(SortValue a, SortValue b, boolean first) {
         if (a.hasNullValue() == b.hasNullValue()) {

@@ -3,15 +3,12 @@ package io.diagon.coordinator.api.search;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.WireFormat;
 import io.diagon.coordinator.core.search.model.EncodedDocument;
 import io.diagon.coordinator.core.search.model.SearchHits.SearchHit;
-import io.diagon.dsl.EncodedFields;
 import io.diagon.protocol.search.FetchSpec;
 import io.diagon.protocol.search.FetchedDocument;
 import io.diagon.protocol.search.SortField;
-import io.diagon.protocol.search.SortValue;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.util.Arrays;
@@ -36,14 +33,14 @@ final class PlainHits {
     private static final int ID_TAG = FetchedDocument.ID_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
     private static final int SOURCE_TAG =
             FetchedDocument.SOURCE_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_LENGTH_DELIMITED;
-    private static final int LONG_TAG = SortValue.LONG_VALUE_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_VARINT;
+
     private static final byte[] SCORE = "\",\"_score\":".getBytes(UTF_8);
     private static final byte[] NULL = "null".getBytes(UTF_8);
     private static final byte[] SOURCE = ",\"_source\":".getBytes(UTF_8);
     private static final byte[] SORT = ",\"sort\":[".getBytes(UTF_8);
 
     private final boolean withSource;
-    private final int sortFields;
+    private final long[] sortValues;
     private final JsonGenerator json;
     private String index = "";
     /** The start of a hit of that index, up to its id; empty if the name needs escapes. */
@@ -54,7 +51,7 @@ final class PlainHits {
 
     PlainHits(boolean withSource, int sortFields, JsonGenerator json) {
         this.withSource = withSource;
-        this.sortFields = sortFields;
+        this.sortValues = new long[sortFields];
         this.json = json;
     }
 
@@ -114,7 +111,7 @@ final class PlainHits {
             index = name;
         }
 
-        int needed = size + head.length + document.size() + ROOM_BYTES * (1 + sortFields);
+        int needed = size + head.length + document.size() + ROOM_BYTES * (1 + sortValues.length);
         if (needed > run.length) {
             run = Arrays.copyOf(run, Math.max(2 * needed, RUN_BYTES / 2));
         }
@@ -130,10 +127,7 @@ final class PlainHits {
             add(SOURCE);
             add(document.substring(source));
         }
-        List<ByteString> keys = hit.shardResult().sortKeys();
-        if (sortFields > 0
-                && !keys.isEmpty()
-                && !tryAddSort(keys.get(hit.position()).newCodedInput())) {
+        if (sortValues.length > 0 && !hit.shardResult().sortKeys().isEmpty() && !tryAddSort(hit)) {
             return false;
         }
         run[size++] = '}';
@@ -141,18 +135,14 @@ final class PlainHits {
         return true;
     }
 
-    private boolean tryAddSort(CodedInputStream key) {
+    private boolean tryAddSort(SearchHit hit) {
+        if (!hit.shardResult().tryReadSortKey(hit.position(), sortValues)) {
+            return false;
+        }
         add(SORT);
-        try {
-            for (int i = 0; i < sortFields; i++) {
-                if (key.readTag() == 0 || key.readRawVarint32() == 0 || key.readTag() != LONG_TAG) {
-                    return false;
-                }
-                size = NumberOutput.outputLong(key.readSInt64(), run, size);
-                run[size++] = ',';
-            }
-        } catch (IOException failure) {
-            throw EncodedFields.malformed(failure);
+        for (long value : sortValues) {
+            size = NumberOutput.outputLong(value, run, size);
+            run[size++] = ',';
         }
         run[size - 1] = ']';
         return true;

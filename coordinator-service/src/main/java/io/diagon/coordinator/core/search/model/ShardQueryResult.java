@@ -1,7 +1,9 @@
 package io.diagon.coordinator.core.search.model;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.WireFormat;
 import io.diagon.coordinator.core.cluster.EventLoops;
 import io.diagon.coordinator.core.search.fanout.PlannedShard;
 import io.diagon.dsl.EncodedFields;
@@ -9,6 +11,7 @@ import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.node.ShardResult;
 import io.diagon.protocol.search.ShardSearchResponse;
 import io.diagon.protocol.search.SortKey;
+import io.diagon.protocol.search.SortValue;
 import io.diagon.protocol.search.TopHits;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -34,6 +37,8 @@ public record ShardQueryResult(
         List<EncodedDocument> documents,
         int documentBytes,
         List<ByteString> aggregations) {
+    private static final int LONG_TAG = SortValue.LONG_VALUE_FIELD_NUMBER << 3 | WireFormat.WIRETYPE_VARINT;
+
     /**
      * Leaves the aggregations, the sort keys and the documents encoded. Some are not on the page, and most others are
      * written without being decoded.
@@ -86,6 +91,22 @@ public record ShardQueryResult(
     public SortKey sortKey(int position) {
         try {
             return SortKey.parseFrom(sortKeys.get(position));
+        } catch (IOException failure) {
+            throw EncodedFields.malformed(failure);
+        }
+    }
+
+    /** Fills the array with the first values of a sort key, and builds no message. False unless all are longs. */
+    public boolean tryReadSortKey(int position, long[] values) {
+        CodedInputStream key = sortKeys.get(position).newCodedInput();
+        try {
+            for (int i = 0; i < values.length; i++) {
+                if (key.readTag() == 0 || key.readRawVarint32() == 0 || key.readTag() != LONG_TAG) {
+                    return false;
+                }
+                values[i] = key.readSInt64();
+            }
+            return true;
         } catch (IOException failure) {
             throw EncodedFields.malformed(failure);
         }

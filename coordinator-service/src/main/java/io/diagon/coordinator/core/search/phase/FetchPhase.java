@@ -24,6 +24,7 @@ import io.diagon.protocol.search.ShardFetchResponse;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -200,15 +201,20 @@ final class FetchPhase {
 
     private Results assemble() {
         List<SearchHit> fetched = new ArrayList<>(hits.size());
-        Map<Integer, Integer> positions = new HashMap<>();
+        Map<Integer, Iterator<EncodedDocument>> complete = new HashMap<>();
+        shards.forEach((ordinal, shard) -> {
+            if (shard.missing().isEmpty()) {
+                complete.put(ordinal, shard.fetched().iterator());
+            }
+        });
         for (SearchHit hit : hits) {
             EncodedDocument known = fetchedByQuery(hit);
-            int ordinal = hit.shardResult().shard().ordinal();
+            Iterator<EncodedDocument> later =
+                    complete.get(hit.shardResult().shard().ordinal());
             if (known != null) {
                 fetched.add(hit.with(known));
-            } else if (get(ordinal).missing().isEmpty()) {
-                EncodedDocument document = get(ordinal).fetched().get(positions.merge(ordinal, 1, Integer::sum) - 1);
-                fetched.add(hit.with(document));
+            } else if (later != null) {
+                fetched.add(hit.with(later.next()));
             }
         }
         Map<Integer, List<ProfiledPart>> profiles = new HashMap<>();

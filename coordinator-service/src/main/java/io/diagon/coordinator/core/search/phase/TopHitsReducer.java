@@ -43,7 +43,7 @@ public final class TopHitsReducer {
                 maxScore = top.getMaxScore();
             }
             if (top.getDocsCount() > 0) {
-                cursors.add(new Cursor(result, top, scoreKey));
+                cursors.add(new Cursor(result, sort.size(), scoreKey));
             }
         }
         if (Float.isNaN(maxScore) && scoreKey == 0 && sort.get(0).getDescending()) {
@@ -156,7 +156,8 @@ public final class TopHitsReducer {
             byKey = (a, b) -> Float.compare(b.score(), a.score());
         } else {
             SortKeyComparator keys = new SortKeyComparator(sort);
-            byKey = (a, b) -> keys.compare(a.key(), b.key());
+            byKey = (a, b) ->
+                    a.hasLongs() && b.hasLongs() ? keys.compare(a.longs, b.longs) : keys.compare(a.key(), b.key());
         }
         return byKey.thenComparingInt(cursor -> cursor.shardResult.shard().ordinal());
     }
@@ -168,10 +169,23 @@ public final class TopHitsReducer {
         private int position;
         private @Nullable SortKey key;
 
-        Cursor(ShardQueryResult shardResult, TopHits top, int scoreKey) {
+        /** The key at {@code longsPosition}. Most sorts are by dates, which compare without a message. */
+        private final long[] longs;
+
+        private int longsPosition = -1;
+
+        Cursor(ShardQueryResult shardResult, int sortFields, int scoreKey) {
             this.shardResult = shardResult;
-            this.top = top;
+            this.top = shardResult.response().getTopHits();
+            this.longs = new long[sortFields];
             this.scoreKey = scoreKey;
+        }
+
+        boolean hasLongs() {
+            if (longsPosition != position && key == null) {
+                longsPosition = shardResult.tryReadSortKey(position, longs) ? position : -1;
+            }
+            return longsPosition == position;
         }
 
         SortKey key() {

@@ -16,6 +16,9 @@ import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.protocol.search.ShardSearchRequest;
 import io.diagon.protocol.search.ShardSearchResponse;
+import io.diagon.protocol.search.SortField;
+import io.diagon.protocol.search.SortKey;
+import io.diagon.protocol.search.SortValue;
 import io.diagon.protocol.search.TopHits;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -40,7 +43,7 @@ class TopHitsReducerTest {
             }
             all.sort(Comparator.comparing(Hit::score).reversed().thenComparing(Hit::shard));
 
-            List<Hit> page = TopHitsReducer.reduce(plan(from, size), results).hits().stream()
+            List<Hit> page = TopHitsReducer.reduce(plan(from, size, run % 2 == 0), results).hits().stream()
                     .map(hit -> new Hit(hit.shardResult().shard().ordinal(), hit.position(), hit.score()))
                     .toList();
 
@@ -48,13 +51,23 @@ class TopHitsReducerTest {
         }
     }
 
-    /** Many hits score alike. */
+    /** Many hits score alike. The two sort values give the same order as the score, and are longs in most shards. */
     private static ShardQueryResult result(int shard, int count, Random random, List<Hit> all) {
         TopHits.Builder top = TopHits.newBuilder();
-        float score = 100;
+        List<ByteString> keys = new ArrayList<>();
+        boolean hasLongs = random.nextInt(4) > 0;
+        int score = 200;
         for (int position = 0; position < count; position++) {
             score -= random.nextInt(3);
             top.addDocs(position).addScores(score);
+            keys.add(SortKey.newBuilder()
+                    .addValues(SortValue.newBuilder().setLongValue(score / 4))
+                    .addValues(
+                            hasLongs
+                                    ? SortValue.newBuilder().setLongValue(-score)
+                                    : SortValue.newBuilder().setDoubleValue(-score))
+                    .build()
+                    .toByteString());
             all.add(new Hit(shard, position, score));
         }
         return new ShardQueryResult(
@@ -63,17 +76,19 @@ class TopHitsReducerTest {
                 ShardSearchResponse.newBuilder().setTopHits(top).build(),
                 0,
                 0,
-                List.of(),
+                keys,
                 List.of(),
                 0,
                 List.of());
     }
 
-    private static SearchPlan plan(int from, int size) {
-        SearchBody body = SearchBody.newBuilder()
-                .setFrom(from)
-                .setShard(ShardSearchRequest.newBuilder().setSize(size))
-                .build();
+    private static SearchPlan plan(int from, int size, boolean isSorted) {
+        ShardSearchRequest.Builder shard = ShardSearchRequest.newBuilder().setSize(size);
+        if (isSorted) {
+            shard.addSort(SortField.newBuilder().setField("a").setDescending(true))
+                    .addSort(SortField.newBuilder().setField("b"));
+        }
+        SearchBody body = SearchBody.newBuilder().setFrom(from).setShard(shard).build();
         Caller caller =
                 Caller.of(Access.UNRESTRICTED, new RequestBreaker(() -> Long.MAX_VALUE).open(), ByteString.EMPTY);
         SearchRequest request = new SearchRequest(caller, List.of(), body, SearchOptions.DEFAULT);
