@@ -108,7 +108,9 @@ final class RequestBodies {
                 throw tooLong();
             }
             long most = contentLength < 0 ? maxBytes : Math.max(needed, contentLength);
-            long capacity = Math.max(needed, Math.min(Math.max(FIRST_BYTES, 2L * bytes.length), most));
+            // The last step is larger, which spares a bulk half of its copies. A client must still send a quarter.
+            long next = 4 * needed >= contentLength && contentLength >= 0 ? most : 2L * bytes.length;
+            long capacity = Math.max(needed, Math.min(Math.max(FIRST_BYTES, next), most));
             reserve(HeapArrays.bytes(capacity) - (bytes.length == 0 ? 0 : HeapArrays.bytes(bytes.length)));
             bytes = Arrays.copyOf(bytes, (int) capacity);
         }

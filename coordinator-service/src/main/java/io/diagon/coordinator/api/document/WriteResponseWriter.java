@@ -1,12 +1,15 @@
 package io.diagon.coordinator.api.document;
 
+import com.google.common.collect.Maps;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkItemResponse;
 import io.diagon.coordinator.http.RestErrors;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.common.Failure;
 import io.diagon.protocol.write.WriteResult;
+import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.SerializableString;
 import tools.jackson.core.io.SerializedString;
@@ -26,6 +29,10 @@ final class WriteResponseWriter {
     private static final SerializableString PRIMARY_TERM = new SerializedString("_primary_term");
     private static final SerializableString STATUS = new SerializedString("status");
 
+    private static final Map<WriteResult.Outcome, SerializableString> OUTCOMES = Maps.immutableEnumMap(Maps.toMap(
+            List.of(WriteResult.Outcome.values()),
+            outcome -> new SerializedString(outcome.name().toLowerCase(Locale.ROOT))));
+
     private WriteResponseWriter() {}
 
     static int status(BulkItemResponse response) {
@@ -43,7 +50,7 @@ final class WriteResponseWriter {
         json.writeName(INDEX).writeString(response.index());
         json.writeName(ID).writeString(response.id());
         json.writeName(VERSION).writeNumber(result.getVersion());
-        json.writeName(RESULT).writeString(result.getOutcome().name().toLowerCase(Locale.ROOT));
+        json.writeName(RESULT).writeString(OUTCOMES.get(result.getOutcome()));
         if (response.forcedRefresh()) {
             json.writeBooleanProperty("forced_refresh", true);
         }

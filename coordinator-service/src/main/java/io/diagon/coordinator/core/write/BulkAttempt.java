@@ -100,9 +100,13 @@ final class BulkAttempt {
                 .filter(item -> crashes.isSuspect(item::fingerprint))
                 .map(item -> item.operation().getId())
                 .collect(Collectors.toSet());
+        if (suspectedIds.isEmpty()) {
+            sendInCalls(items);
+            return toRetry;
+        }
         Map<Boolean, List<RoutedItem>> bySuspect = items.stream()
-                .collect(Collectors.partitioningBy(item -> !suspectedIds.isEmpty()
-                        && suspectedIds.contains(item.operation().getId())));
+                .collect(Collectors.partitioningBy(
+                        item -> suspectedIds.contains(item.operation().getId())));
         List<RoutedItem> harmless = bySuspect.getOrDefault(false, List.of());
         List<RoutedItem> suspects = bySuspect.getOrDefault(true, List.of());
         if (!harmless.isEmpty()) {
