@@ -160,8 +160,10 @@ void ShardSearcher::run_pass(bool (ShardSearcher::*pass)(const Slice&)) {
   };
   std::list<Helper> helpers;
   std::function<SliceSearch()> new_helper;
-  if (helper_cost_ && (aggregating_ == nullptr || aggregating_->can_merge()))
-    new_helper = [&] { return search_with(helpers.emplace_back(*this).searcher); };
+  // The first slices may show an aggregator that a merge would not pay.
+  auto can_merge = [this] { return aggregating_ == nullptr || aggregating_->can_merge(); };
+  if (helper_cost_ && can_merge())
+    new_helper = [&] { return can_merge() ? SliceSearch(search_with(helpers.emplace_back(*this).searcher)) : nullptr; };
   search_slices(context_.snapshot, search_with(*this), new_helper, helper_cost_.value_or(std::chrono::nanoseconds()));
   if (top_fields_ != nullptr) top_fields_->end_segment();
   segment_ = SIZE_MAX;

@@ -55,8 +55,10 @@ class HelperThreads {
   // Starts a thread that searches `first` and then takes slices from the queue. Returns false if that has failed.
   bool try_start(const std::function<SliceSearch()>& new_helper, const Slice& first) {
     try {
+      SliceSearch search = new_helper();
+      if (search == nullptr) return false;
       threads_.reserve(threads_.size() + 1);
-      threads_.push_back(std::async(std::launch::async, run, std::ref(queue_), new_helper(), first,
+      threads_.push_back(std::async(std::launch::async, run, std::ref(queue_), std::move(search), first,
                                     std::make_unique<SearchingThread>()));
       return true;
     } catch (const std::exception&) {  // memory or threads are short

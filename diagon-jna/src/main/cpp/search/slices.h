@@ -40,7 +40,7 @@ using SliceSearch = std::function<bool(const Slice&)>;
 // Searches each slice of the snapshot once. This thread calls `own`. If the search is long and processors are idle, it
 // also calls `new_helper`, and runs the result on a new thread. A helper ends when other searches need its processor.
 //
-// `new_helper` may be empty. If it throws, the search goes on without that helper. It takes about `helper_cost`.
+// `new_helper` may be empty. If it throws or returns null, the search goes on without it. It takes `helper_cost`.
 // Returns after all helpers have ended, and throws what one of the searches has thrown.
 void search_slices(const Snapshot& snapshot, const SliceSearch& own, const std::function<SliceSearch()>& new_helper,
                    std::chrono::nanoseconds helper_cost);

@@ -1,5 +1,7 @@
 #include "aggregate/table/group_table.h"
 
+#include <algorithm>
+
 #include "base/also_avx2.h"
 #include "base/hash.h"
 #include "columns/sorted_values.h"
@@ -53,7 +55,7 @@ inline uint32_t GroupTable::add(size_t row) {
 }
 
 void GroupTable::find_or_add(size_t rows, uint32_t* numbers) {
-  make_room(rows);
+  reserve(size_ + rows);
   if (array_.empty()) return words_ == 1 ? probe<true>(rows, numbers) : probe<false>(rows, numbers);
   const uint64_t* tuples = batch_[0].data();
   uint32_t* array = array_.data();
@@ -91,8 +93,7 @@ void GroupTable::probe(size_t rows, uint32_t* numbers) {
   }
 }
 
-void GroupTable::make_room(size_t rows) {
-  const size_t most = size_ + rows;
+void GroupTable::reserve(size_t most) {
   if (most * words_ > tuples_.capacity()) {
     reserve_memory(context_, (2 * most * words_ - tuples_.capacity()) * sizeof(uint64_t));
     tuples_.reserve(2 * most * words_);
@@ -119,6 +120,25 @@ std::vector<uint32_t> GroupTable::merge(const GroupTable& other) {
     find_or_add(rows, &numbers[from]);
   }
   return numbers;
+}
+
+TableColumn GroupTable::column(size_t position, std::span<const uint32_t> numbers) const {
+  auto read = [&](const Bits bits, const uint64_t base) {
+    constexpr size_t kAhead = 32;  // sorted tuples are far apart
+    const size_t words = words_;
+    std::vector<int64_t> values(numbers.size());
+    for (size_t i = 0; i < numbers.size(); ++i) {
+      if (i + kAhead < numbers.size()) __builtin_prefetch(&tuples_[numbers[i + kAhead] * words + bits.word]);
+      values[i] = static_cast<int64_t>(base + bits.read(&tuples_[numbers[i] * words]));
+    }
+    return values;
+  };
+  const Layout& at = columns_[position];
+  TableColumn out;
+  out.values = read(at.code, at.base);
+  if (at.null.mask != 0) out.nulls = read(at.null, 0);
+  if (std::ranges::find(out.nulls, 1) == out.nulls.end()) out.nulls.clear();
+  return out;
 }
 
 void GroupTable::sort(std::vector<uint32_t>& numbers) const {

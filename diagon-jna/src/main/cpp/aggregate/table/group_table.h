@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "aggregate/aggregator.h"
+#include "aggregate/table/table_writer.h"
 #include "query/computed/operations.h"
 
 namespace diagon {
@@ -23,6 +24,8 @@ class GroupTable {
   // An estimate of the memory of one tuple.
   uint64_t tuple_bytes() const noexcept { return sizeof(uint64_t) * (words_ + 3); }
 
+  // Makes room for so many tuples in all.
+  void reserve(size_t most);
   // Sets one column of a batch of at most kProgramRows tuples. Call it for all columns in their order. `nulls` is read
   // only if the column may have any.
   void set_column(size_t column, const int64_t* values, const uint8_t* nulls, size_t rows) noexcept;
@@ -32,6 +35,8 @@ class GroupTable {
   std::vector<uint32_t> merge(const GroupTable& other);
   // Sorts the numbers by their tuples, with nulls first.
   void sort(std::vector<uint32_t>& numbers) const;
+  // One column of these tuples.
+  TableColumn column(size_t position, std::span<const uint32_t> numbers) const;
 
   std::optional<int64_t> value(uint32_t number, size_t column) const noexcept {
     const Layout& at = columns_[column];
@@ -54,7 +59,6 @@ class GroupTable {
   uint32_t add(size_t row);
   template <bool kIsOneWord>
   void probe(size_t rows, uint32_t* numbers);
-  void make_room(size_t rows);
 
   const AggregationContext& context_;
   std::vector<Layout> columns_;

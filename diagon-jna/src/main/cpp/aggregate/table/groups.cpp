@@ -88,7 +88,22 @@ bool GroupsAggregator::is_full() const noexcept {
   return spec_.max_bytes() != 0 && (skipped_ > 0 || std::max(of_groups, measures_.bytes(true)) > kMaxStateBytes);
 }
 
+void GroupsAggregator::estimate_groups(uint32_t doc) {
+  constexpr uint64_t kMaxReservedBytes = 32'000'000;
+  const Snapshot& shard = context_.snapshot;
+  const size_t last = shard.segment_count() - 1;
+  const uint64_t rows =
+      std::min(context_.max_matches,
+               matches_ * (shard.base_of(last) + shard.segment(last).max_doc()) / (shard.base_of(segment_) + doc + 1));
+  // As with birthdays, n draws of k keys have about n * n / 2k repetitions.
+  const uint64_t repetitions = matches_ - std::min<uint64_t>(matches_, table_.size());
+  has_unique_keys_ = std::min<uint64_t>(max_group_, matches_ * matches_ / (2 * repetitions + 1)) >= rows;
+  if (has_unique_keys_) table_.reserve(std::min(rows, kMaxReservedBytes / table_.tuple_bytes()));
+}
+
 void GroupsAggregator::collect(std::span<const uint32_t> docs, const uint32_t*) {
+  constexpr uint64_t kSampledRows = 16'384;
+  if (matches_ <= kSampledRows && matches_ + docs.size() > kSampledRows) estimate_groups(docs.front());
   matches_ += docs.size();
   if (is_full()) return void(skipped_ += docs.size());
   for (size_t key = 0; key < keys_.size(); ++key) {
@@ -256,15 +271,8 @@ void GroupsAggregator::result(uint32_t, v1::PartialAggregation& out) {
   }
   v1::Table& table = *shard.add_tables();
   table.set_rows(static_cast<uint32_t>(groups.size()));
-  for (size_t key = 0; key < keys_.size(); ++key) {
-    TableColumn column;
-    column.values.reserve(groups.size());
-    for (uint32_t group : groups) {
-      const auto value = table_.value(group, key);
-      value ? column.add(*value) : column.add_null();
-    }
-    of_groups.write(std::move(column), keys_[key].terms(), table);
-  }
+  for (size_t key = 0; key < keys_.size(); ++key)
+    of_groups.write(table_.column(key, groups), keys_[key].terms(), table);
   measures_.write(groups, divided, of_groups, table);
   if (whole.is_full())
     throw Error(ErrorCode::kCircuitBreaking, "[request] Data too large, the groups of distinct values exceed [" +

@@ -19,7 +19,8 @@ class GroupsAggregator final : public Aggregator {
   bool try_collect_window(const DocWindow& window) override;
   bool can_precompute_segment() const override;
   void precompute_segment() override;
-  bool can_merge() const override { return true; }
+  // A merge of unique keys would repeat all the work of a helper.
+  bool can_merge() const override { return !has_unique_keys_; }
   void merge(Aggregator& other, std::span<const uint32_t> owners) override;
   void result(uint32_t owner, v1::PartialAggregation& out) override;
   double metric(uint32_t, std::string_view) override { reject_argument("a table is no metric"); }
@@ -40,6 +41,8 @@ class GroupsAggregator final : public Aggregator {
   }
   bool is_expanded(size_t key) const;
   bool is_full() const noexcept;
+  // Decides from the matches before this document whether most rows have a group of their own, and makes room if so.
+  void estimate_groups(uint32_t doc);
   // Makes a row for each combination of the values of a document.
   void expand(std::span<const uint32_t> docs);
   // Returns the documents that are not behind the group by the first `keys` of the order. No key may be expanded.
@@ -76,6 +79,7 @@ class GroupsAggregator final : public Aggregator {
   Measures measures_;
   size_t segment_ = 0;
   uint64_t matches_ = 0, skipped_ = 0;  // documents that `collect` has got, and those after the state was full
+  bool has_unique_keys_ = false;
   // Of the current batch.
   std::vector<StepValues> rows_;  // by key
   std::array<uint32_t, kProgramRows> docs_, groups_;
