@@ -15,6 +15,7 @@ import java.net.HttpURLConnection;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -23,6 +24,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.apache.arrow.memory.BufferAllocator;
 import org.apache.arrow.memory.RootAllocator;
@@ -32,6 +34,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 class ExportTest extends SharedClusterTest {
     private static final int DOCUMENTS = Suite.volume(3000, 100_000);
@@ -190,6 +194,64 @@ class ExportTest extends SharedClusterTest {
 
         rest.put("/types-1/_mapping", "{\"properties\": {\"late\": {\"type\": \"double\"}}}");
         assertThat(export("/types-1", "{\"fields\": \"late\"}").rows).containsExactly("[1.1]");
+    }
+
+    @Test
+    void columnsEqualTheValuesOfHits() throws Exception {
+        Random random = new Random(Suite.seed());
+        Map<String, Supplier<Object>> types = new TreeMap<>(Map.of(
+                "boolean",
+                random::nextBoolean,
+                "integer",
+                random::nextInt,
+                "long",
+                random::nextLong,
+                "float",
+                () -> (float) random.nextGaussian(),
+                "double",
+                random::nextGaussian,
+                "date",
+                () -> Instant.ofEpochMilli(random.nextLong(-1L << 40, 1L << 40)),
+                "date_nanos",
+                () -> Instant.EPOCH.plusNanos(random.nextLong(1L << 60)),
+                "keyword",
+                () -> "é".repeat(random.nextInt(3) * random.nextInt(9))));
+        ObjectNode index = JsonMapper.shared().createObjectNode();
+        types.keySet()
+                .forEach(
+                        type -> index.withObject("/mappings/properties/" + type).put("type", type));
+        rest.put("/plain", index.toString());
+        for (int percent : List.of(100, 0, 70)) { // of the documents of a segment have each field
+            StringBuilder bulk = new StringBuilder();
+            for (int i = 0; i < 101; i++) {
+                ObjectNode source = index.objectNode();
+                types.keySet().stream()
+                        .filter(_ -> random.nextInt(100) < percent)
+                        .forEach(type -> source.put(type, types.get(type).get().toString()));
+                bulk.append("{\"index\": {}}\n" + source + "\n");
+            }
+            rest.bulk("/plain/_bulk?refresh", bulk.toString());
+        }
+        for (String arrays : List.of("[]", "[\"*\"]")) {
+            String body = "{\"fields\": [%s\"_index\", \"*\"], \"arrays\": " + arrays + "}";
+            assertThat(export("/plain", body.formatted("")).rows.stream().map(row -> "[null, " + row.substring(1)))
+                    .hasSize(303)
+                    .containsExactlyInAnyOrderElementsOf(export("/plain", body.formatted("\"_routing\", ")).rows);
+        }
+    }
+
+    @Test
+    void aLongTextInManyRowsTakesSeveralBatches() throws Exception {
+        createLarge("/long");
+        try (BufferAllocator allocator = new RootAllocator(8 << 20);
+                ArrowStreamReader reader =
+                        new ArrowStreamReader(open("/long/_export", "{\"fields\": \"k\"}"), allocator)) {
+            int rows = 0;
+            while (reader.loadNextBatch()) {
+                rows += reader.getVectorSchemaRoot().getRowCount();
+            }
+            assertThat(rows).isEqualTo(701);
+        }
     }
 
     @Test

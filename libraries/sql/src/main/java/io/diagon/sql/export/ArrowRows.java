@@ -3,6 +3,7 @@ package io.diagon.sql.export;
 import com.google.protobuf.ByteString;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
+import io.diagon.sql.table.ShardColumn;
 import io.diagon.sql.value.Values;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -48,6 +49,7 @@ import org.jspecify.annotations.Nullable;
 final class ArrowRows implements RowWriter {
     private static final int BATCH_ROWS = 1 << 16;
     private static final int BATCH_BYTES = 2 << 20;
+    private static final int MEASURED_ROWS = 512;
 
     private final List<Column> columns;
     private final RecordStream out;
@@ -100,25 +102,65 @@ final class ArrowRows implements RowWriter {
     @Override
     public void write(@Nullable Object[] row) {
         for (int i = 0; i < row.length; i++) {
-            Column column = columns.get(i);
-            if (!(row[i] instanceof List<?> array)) {
-                set(column, vectors[i], rows, row[i]);
-            } else if (vectors[i] instanceof ListVector lists) {
-                int position = lists.startNewValue(rows);
-                for (Object each : array) {
-                    set(column, lists.getDataVector(), position++, each);
-                }
-                lists.endValue(rows, array.size());
-                bytes += Integer.BYTES;
-            } else if (Values.each(array).count() <= 1) {
-                set(column, vectors[i], rows, Values.unwrap(array));
-            } else {
-                throw SearchException.invalid(
-                        "a field has several values, so [arrays] must name it [" + column.name() + "]");
-            }
+            setRow(columns.get(i), vectors[i], rows, row[i]);
         }
         if (++rows == BATCH_ROWS || bytes >= BATCH_BYTES) {
             writeBatch();
+        }
+    }
+
+    @Override
+    public void write(ShardColumn[] sources, int count) {
+        writeBatch();
+        for (int from = 0; from < count; ) {
+            rows = fittingRows(sources, from, Math.min(BATCH_ROWS, count - from));
+            for (int i = 0; i < sources.length; i++) {
+                Column column = columns.get(i);
+                if (!new ArrowColumn(sources[i], from, rows).tryCopy(column, vectors[i])) {
+                    for (int row = 0; row < rows; row++) {
+                        setRow(column, vectors[i], row, column.cast(sources[i], from + row));
+                    }
+                }
+            }
+            from += rows;
+            writeBatch();
+        }
+    }
+
+    /** Many rows may share one long text, so the size of a page does not bound that of its batch. */
+    private static int fittingRows(ShardColumn[] sources, int from, int maxRows) {
+        int count = 0;
+        long free = BATCH_BYTES;
+        for (int step = Math.min(MEASURED_ROWS, maxRows); step > 0; step = Math.min(step, maxRows - count)) {
+            long needed = 0;
+            for (ShardColumn source : sources) {
+                needed += source.decodedBytes(from + count, from + count + step);
+            }
+            if (needed <= free) {
+                free -= needed;
+                count += step;
+            } else {
+                step /= 2;
+            }
+        }
+        return Math.max(1, count);
+    }
+
+    private void setRow(Column column, FieldVector vector, int row, @Nullable Object value) {
+        if (!(value instanceof List<?> array)) {
+            set(column, vector, row, value);
+        } else if (vector instanceof ListVector lists) {
+            int position = lists.startNewValue(row);
+            for (Object each : array) {
+                set(column, lists.getDataVector(), position++, each);
+            }
+            lists.endValue(row, array.size());
+            bytes += Integer.BYTES;
+        } else if (Values.each(array).count() <= 1) {
+            set(column, vector, row, Values.unwrap(array));
+        } else {
+            throw SearchException.invalid(
+                    "a field has several values, so [arrays] must name it [" + column.name() + "]");
         }
     }
 
@@ -157,6 +199,9 @@ final class ArrowRows implements RowWriter {
     }
 
     private void writeBatch() {
+        if (rows == 0) {
+            return;
+        }
         batch.setRowCount(rows);
         memory.add(allocator.getAllocatedMemory() - reservedBytes, "response"); // vectors only grow
         reservedBytes = allocator.getAllocatedMemory();
@@ -168,9 +213,7 @@ final class ArrowRows implements RowWriter {
 
     @Override
     public void finish() {
-        if (rows > 0) {
-            writeBatch();
-        }
+        writeBatch();
         writeMessage(writer::end);
     }
 

@@ -1,6 +1,8 @@
 package io.diagon.sql.export;
 
 import io.diagon.error.SearchException;
+import io.diagon.sql.table.ShardColumn;
+import io.diagon.sql.value.Values;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -16,6 +18,11 @@ record Column(String name, ColumnType type, boolean isList, Map<String, String> 
         } catch (ArithmeticException inexact) {
             throw cannotHold(value);
         }
+    }
+
+    @Nullable
+    Object cast(ShardColumn source, int row) {
+        return cast(Values.printable(source.get(row), source.encoding().type()));
     }
 
     private @Nullable Object castEach(@Nullable Object value) {

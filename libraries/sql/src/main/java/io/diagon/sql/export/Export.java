@@ -7,11 +7,14 @@ import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.sql.search.Field;
 import io.diagon.sql.search.ShardScan;
+import io.diagon.sql.table.ShardColumn;
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.function.Consumer;
+import java.util.function.ObjIntConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -88,26 +91,36 @@ public final class Export {
     private long write(ShardScan.Shard shard, long maxRows, RowWriter writer) {
         IndexFields index = new IndexFields(shard.index());
         @Nullable Object[] row = new Object[columns.size()];
+        ShardColumn[] sources = new ShardColumn[row.length];
         List<Field> fields = new ArrayList<>();
         int[] positions = new int[row.length];
         for (int i = 0; i < row.length; i++) {
             String name = columns.get(i).name();
             Field field =
                     IndexFields.METADATA.contains(name) ? Field.ofHit(name, Type.KEYWORD) : index.byName.get(name);
-            if (name.equals(IndexFields.INDEX)) {
-                row[i] = columns.get(i).cast(shard.index().getName());
-            } else if (field != null) {
+            if (field == null || name.equals(IndexFields.INDEX)) {
+                sources[i] = ShardColumn.constant(
+                        field == null ? null : shard.index().getName());
+                row[i] = columns.get(i).cast(sources[i], 0);
+            } else {
                 positions[fields.size()] = i;
                 fields.add(field);
             }
         }
-        ShardScan scan = new ShardScan(shard, fields, maxRows, values -> {
+        Consumer<Object[]> rowSink = values -> {
             for (int i = 0; i < values.length; i++) {
                 row[positions[i]] = columns.get(positions[i])
                         .cast(Values.printable(values[i], fields.get(i).type()));
             }
             writer.write(row);
-        });
-        return scan.run(fields.stream().anyMatch(index::mayBeMappedLate));
+        };
+        ObjIntConsumer<ShardColumn[]> columnSink = (read, count) -> {
+            for (int i = 0; i < read.length; i++) {
+                sources[positions[i]] = read[i];
+            }
+            writer.write(sources, count);
+        };
+        return new ShardScan(shard, fields, maxRows, rowSink, columnSink)
+                .run(fields.stream().anyMatch(index::mayBeMappedLate));
     }
 }

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.diagon.dsl.json.DocumentJson;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.protocol.search.FetchedDocument;
+import io.diagon.sql.table.ShardColumn;
 import io.diagon.sql.value.JsonValues;
 import io.diagon.sql.value.Values;
 import java.nio.charset.StandardCharsets;
@@ -47,6 +48,17 @@ final class JsonRows implements RowWriter {
         }
         json.writeEndObject().writeRaw('\n').flush();
         out.endRecord();
+    }
+
+    @Override
+    public void write(ShardColumn[] sources, int count) {
+        @Nullable Object[] row = new Object[sources.length];
+        for (int position = 0; position < count; position++) {
+            for (int i = 0; i < row.length; i++) {
+                row[i] = columns.get(i).cast(sources[i], position);
+            }
+            write(row);
+        }
     }
 
     @Override

@@ -1,12 +1,8 @@
 package io.diagon.sql.search;
 
-import io.diagon.error.SearchException;
-import io.diagon.protocol.aggregation.ShardTables;
 import io.diagon.protocol.aggregation.Table;
 import io.diagon.protocol.aggregation.TableAggregation;
-import io.diagon.protocol.query.DocRangeQuery;
 import io.diagon.protocol.query.Program;
-import io.diagon.protocol.query.Query;
 import io.diagon.protocol.query.Step;
 import io.diagon.sql.run.Cluster;
 import io.diagon.sql.run.Execution;
@@ -16,7 +12,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads many rows as columns, which takes neither a hit nor a fetch for each. If they do not fit into one response, it
@@ -28,10 +23,6 @@ record ColumnPages(Search search, List<Field> columns) {
     private static final int FIRST_SHARE = 16;
 
     private static final int LATER_SHARE = 4;
-    private static final double MAX_GROWTH = 4;
-
-    /** A range is chosen to fill this much of a page, because the next documents may have more matches. */
-    private static final double FILL = 0.7;
 
     TableAggregation.Builder table() {
         return tableOf(columns).setMaxBytes(search.table().maxBytesOfAShard() / FIRST_SHARE);
@@ -50,63 +41,31 @@ record ColumnPages(Search search, List<Field> columns) {
 
     void run(Execution execution, Predicate<Object[]> sink) {
         TableAggregation.Builder table = table();
-        Cluster.Page all = read(search, table);
+        DocRanges ranges = new DocRanges(
+                (range, maxBytes) -> read(search.filtered(range), table.setMaxBytes(maxBytes)),
+                rows -> emit(rows, execution, sink),
+                (from, _) -> {
+                    new Scan(search.filtered(DocRanges.query(from, Integer.MAX_VALUE)), columns)
+                            .readHits(execution, sink);
+                    return false;
+                });
+        Cluster.Page all = DocRanges.unlessRefused(() -> read(search, table));
         if (all == null) {
             new Scan(search, columns).readHits(execution, sink);
-            return;
         } else if (all.maxBytes() <= table.getMaxBytes()) {
-            emit(all, execution, sink);
-            return;
-        }
-        execution.cluster().pin(search.table().getName());
-        long width = scaled(maxDoc(all), table.getMaxBytes(), all.maxBytes());
-        long limit = search.table().maxBytesOfAShard() / LATER_SHARE;
-        for (long from = 0, end = 1; from < end; ) {
-            Cluster.Page page = read(range(from, from + width), table.setMaxBytes(width == 1 ? 0 : limit));
-            if (page == null) {
-                new Scan(range(from, Integer.MAX_VALUE), columns).readHits(execution, sink);
-                return;
-            } else if (width == 1 || page.maxBytes() <= limit) {
-                from += width;
-                end = emit(page, execution, sink) ? maxDoc(page) : 0;
-            }
-            width = scaled(width, limit, page.maxBytes());
+            ranges.emit(all);
+        } else {
+            execution.cluster().pin(search.table().getName());
+            ranges.read(
+                    DocRanges.scaled(DocRanges.maxDoc(all), table.getMaxBytes(), all.maxBytes()),
+                    search.table().maxBytesOfAShard() / LATER_SHARE);
         }
     }
 
-    private Search range(long from, long to) {
-        return search.filtered(docRange(from, to));
-    }
-
-    static Query docRange(long from, long to) {
-        DocRangeQuery.Builder range =
-                DocRangeQuery.newBuilder().setFrom((int) from).setTo((int) Math.min(Integer.MAX_VALUE, to));
-        return Query.newBuilder().setDocRange(range).build();
-    }
-
-    /** Returns null if a shard refuses the search. */
-    private static Cluster.@Nullable Page read(Search rows, TableAggregation.Builder table) {
-        try {
-            return rows.table()
-                    .cluster()
-                    .search(rows.table().getName(), rows.body(table).build(), false);
-        } catch (SearchException failure) {
-            Pushdown.rethrowUnlessRefusal(failure);
-            return null;
-        }
-    }
-
-    static long scaled(long width, long limit, long bytes) {
-        return Math.max(1, (long) (width * Math.min(MAX_GROWTH, FILL * limit / Math.max(1, bytes))));
-    }
-
-    static int maxDoc(Cluster.Page page) {
-        return page.shards().stream().mapToInt(ShardTables::getMaxDoc).max().orElse(0);
-    }
-
-    private boolean emit(Cluster.Page page, Execution execution, Predicate<Object[]> sink) {
-        return page.shards().stream()
-                .allMatch(shard -> shard.getTablesList().stream().allMatch(table -> emit(table, execution, sink)));
+    private static Cluster.Page read(Search rows, TableAggregation.Builder table) {
+        return rows.table()
+                .cluster()
+                .search(rows.table().getName(), rows.body(table).build(), false);
     }
 
     private boolean emit(Table table, Execution execution, Predicate<Object[]> sink) {

@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import java.util.function.ObjIntConsumer;
 
 /**
  * Reads the matches of one shard for an export, in the order of their documents. Unlike a {@link Scan}, it never starts
@@ -36,7 +36,8 @@ public final class ShardScan {
     private final Shard shard;
     private final List<Field> fields;
     private final long maxRows;
-    private final Consumer<Object[]> sink;
+    private final Consumer<Object[]> rowSink;
+    private final ObjIntConsumer<ShardColumn[]> columnSink;
     private long rows;
 
     /**
@@ -48,19 +49,27 @@ public final class ShardScan {
      */
     public record Shard(IndexMetadata index, long pageBytes, Function<SearchBody.Builder, Cluster.Page> searcher) {}
 
-    /** @param sink gets values of SQL, but a text may be UTF-8 in a {@link ByteString}. It must not keep the array */
-    public ShardScan(Shard shard, List<Field> fields, long maxRows, Consumer<Object[]> sink) {
+    /**
+     * @param rowSink gets the values of a hit
+     * @param columnSink gets columns, and the number of their first rows that it must take
+     */
+    public ShardScan(
+            Shard shard,
+            List<Field> fields,
+            long maxRows,
+            Consumer<Object[]> rowSink,
+            ObjIntConsumer<ShardColumn[]> columnSink) {
         this.shard = shard;
         this.fields = fields;
         this.maxRows = maxRows;
-        this.sink = sink;
+        this.rowSink = rowSink;
+        this.columnSink = columnSink;
     }
 
     /** Returns a query for one of several equal ranges of the documents. */
     public static Query slice(Shard shard, int id, int max) {
-        long end =
-                ColumnPages.maxDoc(shard.searcher.apply(Search.withTable(range(0, 0), ColumnPages.tableOf(List.of()))));
-        return ColumnPages.docRange(end * id / max, end * (id + 1) / max);
+        long end = DocRanges.maxDoc(searchColumns(shard, List.of(), DocRanges.query(0, 0), 0));
+        return DocRanges.query(end * id / max, end * (id + 1) / max);
     }
 
     /** Returns the number of rows. */
@@ -68,66 +77,42 @@ public final class ShardScan {
         if (needsSources || maxRows <= FIRST_HITS || !fields.stream().allMatch(Field::mayComeAsColumn)) {
             readHits(0, Integer.MAX_VALUE);
         } else {
-            readColumns();
+            new DocRanges(
+                            (range, maxBytes) -> searchColumns(shard, fields, range, maxBytes),
+                            this::emit,
+                            this::readHits)
+                    .read(Integer.MAX_VALUE, shard.pageBytes());
         }
         return rows;
     }
 
-    private static SearchBody.Builder range(long from, long to) {
-        return SearchBody.newBuilder()
-                .setShard(ShardSearchRequest.newBuilder().setQuery(ColumnPages.docRange(from, to)));
+    private static SearchBody.Builder bodyOf(Query range) {
+        return SearchBody.newBuilder().setShard(ShardSearchRequest.newBuilder().setQuery(range));
     }
 
-    private void readColumns() {
-        long end = Integer.MAX_VALUE;
-        long width = end;
-        for (long from = 0; from < end && rows < maxRows; ) {
-            Cluster.Page page = tryColumns(range(from, from + width), width == 1 ? 0 : shard.pageBytes());
-            if (page == null) {
-                readHits(from, from + width);
-                from += width;
-                width *= 2; // arrays are seldom alone
-                continue;
-            }
-            end = ColumnPages.maxDoc(page);
-            width = Math.min(width, end - from);
-            if (page.maxBytes() == 0 || page.shards().getFirst().getTablesCount() > 0) {
-                page.shards().forEach(part -> part.getTablesList().forEach(this::emit));
-                from += width;
-            }
-            width = ColumnPages.scaled(width, shard.pageBytes(), page.maxBytes());
-        }
-    }
-
-    private Cluster.@Nullable Page tryColumns(SearchBody.Builder body, long maxBytes) {
+    private static Cluster.Page searchColumns(Shard shard, List<Field> fields, Query range, long maxBytes) {
+        SearchBody.Builder body = bodyOf(range);
         fields.stream()
                 .filter(field ->
                         field.twinType().equals("keyword") && field.origin().readsSource())
                 .forEach(field -> body.getShardBuilder().addCompleteFields(field.twin()));
-        try {
-            return shard.searcher.apply(
-                    Search.withTable(body, ColumnPages.tableOf(fields).setMaxBytes(maxBytes)));
-        } catch (SearchException failure) {
-            Pushdown.rethrowUnlessRefusal(failure);
-            return null;
-        }
+        return shard.searcher.apply(
+                Search.withTable(body, ColumnPages.tableOf(fields).setMaxBytes(maxBytes)));
     }
 
-    private void emit(Table table) {
+    private boolean emit(Table table) {
         ShardColumn[] columns = new ShardColumn[fields.size()];
         Arrays.setAll(
                 columns,
                 i -> ShardColumn.withUtf8(table.getColumns(i), fields.get(i).encoding()));
-        Object[] row = new Object[columns.length];
-        for (int position = 0; position < table.getRows() && rows < maxRows; position++, rows++) {
-            for (int i = 0; i < row.length; i++) {
-                row[i] = columns[i].get(position);
-            }
-            sink.accept(row);
-        }
+        int count = (int) Math.min(table.getRows(), maxRows - rows);
+        columnSink.accept(columns, count);
+        rows += count;
+        return rows < maxRows;
     }
 
-    private void readHits(long start, long end) {
+    /** Returns whether more rows are needed. */
+    private boolean readHits(long start, long end) {
         Map<String, String> settings = shard.index().getSettingsMap();
         FetchSpec.Builder fetch = HitValues.fetch(fields, IndexSettings.MAX_DOCVALUE_FIELDS.in(settings));
         if (fields.stream()
@@ -138,7 +123,7 @@ public final class ShardScan {
         long size = FIRST_HITS;
         for (long from = start; rows < maxRows; ) {
             size = Longs.min(size, maxRows - rows, Scan.PAGE, IndexSettings.MAX_RESULT_WINDOW.in(settings));
-            SearchBody.Builder body = range(from, end).setFetch(fetch);
+            SearchBody.Builder body = bodyOf(DocRanges.query(from, end)).setFetch(fetch);
             body.getShardBuilder().setSize((int) size).addSortBuilder().setDoc(true);
             Cluster.Page page;
             long bytes;
@@ -152,17 +137,18 @@ public final class ShardScan {
                 size = Math.ceilDiv(size, 8); // these documents may be much larger than those before
                 continue;
             }
-            page.hits().forEach(hit -> sink.accept(values.row(hit)));
+            page.hits().forEach(hit -> rowSink.accept(values.row(hit)));
             rows += page.hits().size();
             if (page.hits().size() < size) {
-                return;
+                break;
             }
             from = Objects.requireNonNull(page.hits().getLast().sortKey())
                             .getValues(0)
                             .getLongValue()
                     + 1;
-            size = ColumnPages.scaled(size, shard.pageBytes(), bytes);
+            size = DocRanges.scaled(size, shard.pageBytes(), bytes);
         }
+        return rows < maxRows;
     }
 
     /** Returns the bytes of the hits. */

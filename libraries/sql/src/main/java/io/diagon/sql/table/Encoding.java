@@ -61,7 +61,8 @@ public record Encoding(Type type, Form form, long factor) {
         return form == Form.IP ? ADDRESSES.text(bytes.toByteArray()) : bytes.toStringUtf8();
     }
 
-    static double toDouble(long value) {
+    /** Decodes a float or a double. */
+    public static double toDouble(long value) {
         return Double.longBitsToDouble(flipNegative(value));
     }
 

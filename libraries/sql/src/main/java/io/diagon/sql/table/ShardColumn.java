@@ -2,6 +2,7 @@ package io.diagon.sql.table;
 
 import com.google.protobuf.ByteString;
 import io.diagon.protocol.aggregation.TableColumn;
+import io.diagon.sql.value.Type;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +18,8 @@ public final class ShardColumn {
     /** Rows with the same text share it. Empty for {@link #withUtf8}. */
     private final @Nullable Object[] texts;
 
+    private byte @Nullable [] utf8;
+
     public ShardColumn(TableColumn column, Encoding encoding) {
         this(column, encoding, column.getTextCount());
     }
@@ -24,6 +27,18 @@ public final class ShardColumn {
     /** Returns plain texts as {@link ByteString}s. They share the bytes of the column, so the reader needs no cache. */
     public static ShardColumn withUtf8(TableColumn column, Encoding encoding) {
         return new ShardColumn(column, encoding, 0);
+    }
+
+    /** A column with this text in every row. */
+    public static ShardColumn constant(@Nullable String text) {
+        TableColumn.Builder column = TableColumn.newBuilder();
+        if (text == null) {
+            column.getNullsBuilder().setBase(1);
+        } else {
+            ByteString utf8 = ByteString.copyFromUtf8(text);
+            column.setTexts(utf8).setTextCount(1).getTextEndsBuilder().setBase(utf8.size());
+        }
+        return withUtf8(column.build(), new Encoding(Type.KEYWORD, Encoding.Form.PLAIN, 1));
     }
 
     private ShardColumn(TableColumn column, Encoding encoding, int sharedTexts) {
@@ -38,8 +53,8 @@ public final class ShardColumn {
 
     /** Returns null, the one value, or the list of several. */
     public @Nullable Object get(int row) {
-        if (!column.hasEnds()) {
-            return nulls.get(row) != 0 ? null : value(row);
+        if (!hasLists()) {
+            return isNull(row) ? null : value(row);
         }
         int start = ends.start(row);
         int end = ends.start(row + 1);
@@ -48,6 +63,53 @@ public final class ShardColumn {
                 : start + 1 == end
                         ? value(start)
                         : IntStream.range(start, end).mapToObj(this::value).toList();
+    }
+
+    /** Of the {@link #stored} values and of the texts. */
+    public Encoding encoding() {
+        return encoding;
+    }
+
+    /** If so, {@link #isNull} and {@link #stored} do not apply. */
+    public boolean hasLists() {
+        return column.hasEnds();
+    }
+
+    /** Whether the row has no value. */
+    public boolean isNull(int row) {
+        return nulls.get(row) != 0;
+    }
+
+    /** The encoded number of a row, or the index of its text. */
+    public long stored(int row) {
+        return values.get(row);
+    }
+
+    /** All distinct texts, one after the other. The caller must not change them. */
+    public byte[] utf8() {
+        if (utf8 == null) {
+            utf8 = column.getTexts().toByteArray();
+        }
+        return utf8;
+    }
+
+    /** Where a text begins in {@link #utf8}, and the one before it ends. */
+    public int textStart(int index) {
+        return textEnds.start(index);
+    }
+
+    /** An estimate of the decoded size of a range of rows. */
+    public long decodedBytes(int from, int to) {
+        int start = hasLists() ? ends.start(from) : from;
+        int end = hasLists() ? ends.start(to) : to;
+        long bytes = (long) Long.BYTES * Math.max(to - from, end - start);
+        if (column.getTextCount() > 0) {
+            for (int position = start; position < end; position++) {
+                int index = (int) values.get(position);
+                bytes += textStart(index + 1) - textStart(index);
+            }
+        }
+        return bytes;
     }
 
     private Object value(int position) {
