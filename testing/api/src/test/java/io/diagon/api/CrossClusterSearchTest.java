@@ -2,8 +2,12 @@ package io.diagon.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.TextFormat;
+import io.diagon.protocol.remote.RemoteRequest;
+import io.diagon.protocol.remote.RemoteResponse;
 import io.diagon.testing.RestClient;
 import java.net.URI;
+import java.net.URLConnection;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +49,12 @@ class CrossClusterSearchTest extends SharedClusterTest {
         _search; {"query": {"terms": {"n": {"index": "a", "id": "25", "path": "n"}}}, "indices_boost": {"b": 2}}
         _search; {"aggs": {"h": {"histogram": {"field": "n", "interval": 9, "min_doc_count": 10}, \
             "aggs": {"c": {"cardinality": {"field": "n"}}}}, "m": {"max_bucket": {"buckets_path": "h>c"}}}}
+        _search?size=0; {"aggs": {"equal": {"top_hits": {"size": 40, "_source": false}}}}
         _search?from=18&size=2&q=n:%3E9; {"sort": "n", "collapse": {"field": "n", "inner_hits": {"name": "all"}}}
+        _search?size=1&q=text:w3; {"post_filter": {"term": {"n": 23}}, "collapse": {"field": "n", "inner_hits": { \
+            "name": "all", "from": 0, "size": 2, "sort": "n", "fields": ["n"], "stored_fields": "at", "_source": "n", \
+            "script_fields": {"s": {"script": "1"}}, "highlight": {"fields": {"text": {}}}, "explain": true, \
+            "track_scores": true, "version": true, "seq_no_primary_term": true, "collapse": {"field": "n"}}}}
         _search; {"query": {"hybrid": {"queries": [{"match": {"text": "w3"}}, {"range": {"n": {"gt": 22}}}]}}}
         _search; {"suggest": {"text": "w3", "c": {"completion": {"field": "text.start"}}}}
         _search; {"size": 2, "search_pipeline": {"request_processors": [{"oversample": {"sample_factor": 3}}, \
@@ -75,6 +84,25 @@ class CrossClusterSearchTest extends SharedClusterTest {
         String body = """
     {"aggs": {"r": {"range": {"field": "at", "ranges": [{"from": "2026-01-01"}]}}}}""";
         assertThat(comparable(rest.search("none*,west:b", body))).isEqualTo(comparable(rest.search("b", body)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "shard { memory_limit_bytes: 1 }, memory_limit_bytes",
+        "shard { size: 4000000000 }, size",
+        "fetch { rules {} }, rules",
+        "shard { aggregations { top_hits: \"\" } }, top_hits"
+    })
+    void aParsedBodyHasOnlyAllowedFields(String body, String field) throws Exception {
+        RemoteRequest request = TextFormat.parse(
+                "feature_level: 2 cluster: 'west' clusters: 1 indices: 'b' body { " + body + " }", RemoteRequest.class);
+        URLConnection call =
+                URI.create(rest.base() + "/_remote/_search").toURL().openConnection();
+        call.setRequestProperty("Content-Type", "application/x-protobuf");
+        call.setDoOutput(true);
+        request.writeTo(call.getOutputStream());
+        assertThat(RemoteResponse.parseFrom(call.getInputStream()).getFailure().getReason())
+                .contains("forbidden value", field);
     }
 
     @Test

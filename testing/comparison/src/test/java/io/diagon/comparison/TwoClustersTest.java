@@ -13,6 +13,7 @@ import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
 import io.diagon.testing.Suite;
+import io.diagon.testing.TcpProxy;
 import io.diagon.testing.UsesCluster;
 import java.net.URI;
 import java.time.Duration;
@@ -43,15 +44,19 @@ class TwoClustersTest {
     private static final String TASKS = "/_tasks?actions=indices:data/read/search";
     private static final RandomSource random = RandomSource.avoidingDifferences(Suite.seed());
     private static LocalCluster west;
+    private static TcpProxy link;
     private static RestClient east;
 
     @BeforeAll
     static void start(LocalCluster cluster) {
         west = LocalCluster.start(1, 1);
+        link = new TcpProxy();
+        link.forwardTo(URI.create(west.rest().base()).getPort());
+        link.delayResponses(Duration.ofMillis(50));
         east = cluster.rest();
         east.put("/_cluster/settings", """
-            {"persistent": {"cluster.remote.west": {"seeds": ["127.0.0.1:%d", "localhost:%1$d"]}}}""".formatted(
-                        URI.create(west.rest().base()).getPort()));
+            {"persistent": {"cluster.remote.west": {"seeds": ["127.0.0.1:%d", "localhost:%1$d"]}}}
+            """.formatted(link.port()));
         create(east, "/random1", new RandomDocuments(random).bulk(0, DOCUMENTS));
         String documents = new RandomDocuments(random).bulk(0, DOCUMENTS);
         create(east, "/random3", documents);
@@ -67,6 +72,7 @@ class TwoClustersTest {
 
     @AfterAll
     static void stop() {
+        link.close();
         west.close();
     }
 

@@ -126,24 +126,12 @@ public final class ClusterParts {
             long now = request.getNowMillis();
             body.getShardBuilder().setNowMillis(now);
             if (request.hasBody()) {
-                // Only this cluster may set the fields that limit a search.
                 long defaultTimeout = body.getTimeoutMillis();
                 body.clear()
                         .setTimeoutMillis(defaultTimeout)
-                        .mergeFrom(request.getBody())
-                        .clearContinuesScroll()
+                        .mergeFrom(SentBodies.checked(request.getBody()))
                         .getShardBuilder()
-                        .setNowMillis(now)
-                        .clearFetch()
-                        .clearMemoryLimitBytes()
-                        .clearDocuments()
-                        .clearSortBound()
-                        .clearHybridDepth()
-                        .clearFetchFrom()
-                        .clearFetchTo()
-                        .clearAliasFilter()
-                        .clearCollateQueries()
-                        .clearRules();
+                        .setNowMillis(now);
             } else {
                 parse(
                         body,

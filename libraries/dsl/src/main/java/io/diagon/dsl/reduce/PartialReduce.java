@@ -7,6 +7,8 @@ import io.diagon.protocol.aggregation.PartialAggregation;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 
 /**
  * Collects the encoded aggregations of some shards, and merges them into an unfinished result, for a later reduce with
@@ -101,6 +103,14 @@ public final class PartialReduce {
             mergedBytes = heldBytes;
         }
         return results.isEmpty() ? List.of() : results.getFirst().aggregations;
+    }
+
+    /** The results for a reduce in another cluster, by ordinal. They are merged only if that {@link #paysEarly}. */
+    public Map<Integer, List<ByteString>> unfinished() {
+        if (paysEarly) {
+            merge();
+        }
+        return results.stream().collect(Collectors.toMap(Result::ordinal, Result::aggregations));
     }
 
     /** The number of results that are held. */

@@ -2,6 +2,7 @@ package io.diagon.cluster.tests;
 
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.RestClient;
+import io.diagon.testing.TcpProxy;
 import io.diagon.testing.UnreliableS3;
 import java.time.Duration;
 import java.util.ArrayList;

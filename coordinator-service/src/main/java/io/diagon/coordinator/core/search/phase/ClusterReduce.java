@@ -1,6 +1,8 @@
 package io.diagon.coordinator.core.search.phase;
 
+import com.google.common.collect.ArrayListMultimap;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.ListMultimap;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.FeatureGate;
@@ -26,7 +28,6 @@ import io.diagon.protocol.search.ShardSearchResponse;
 import io.diagon.protocol.search.TopHits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,9 @@ public final class ClusterReduce {
 
     /** The number of first hits that the caller needs, by the ordinal of their shard. */
     private final Map<Integer, Integer> needed = new HashMap<>();
+
+    /** By the ordinal of the shard whose response carries them. */
+    private final ListMultimap<Integer, PartialAggregation> aggregations = ArrayListMultimap.create();
 
     /** @param cluster the caller's name for this cluster; empty: the caller is local */
     public ClusterReduce(String cluster) {
@@ -91,15 +95,20 @@ public final class ClusterReduce {
         if (HybridReducer.depth(run.plan().body()) > 0) {
             hits = hits.with(hybridCandidates(run.plan().body()));
         }
-        List<PartialAggregation> aggregations = new ArrayList<>();
-        for (ByteString merged : queried.results().aggregations().finish().merge()) {
+        aggregations.clear();
+        queried.results().aggregations().finish().unfinished().forEach(this::addAggregations);
+        return PendingResult.done(new SearchRun.Reduced(
+                run, queried.results(), hits, List.copyOf(aggregations.values()), System.nanoTime()));
+    }
+
+    private void addAggregations(int ordinal, List<ByteString> partials) {
+        for (ByteString partial : partials) {
             try {
-                aggregations.add(PartialAggregation.parseFrom(merged));
+                aggregations.put(ordinal, PartialAggregation.parseFrom(partial));
             } catch (IOException failure) {
                 throw EncodedFields.malformed(failure);
             }
         }
-        return PendingResult.done(new SearchRun.Reduced(run, queried.results(), hits, aggregations, System.nanoTime()));
     }
 
     /** Scores are normalized over all clusters, so each hit of each clause may be on the page. */
@@ -124,16 +133,14 @@ public final class ClusterReduce {
         for (PlannedShard shard : response.plan().shards()) {
             var _ = shardOf.apply(shard.id());
         }
-        List<PartialAggregation> aggregations = response.aggregations();
         for (ShardQueryResult shard : shards) {
             ShardSearchResponse own = shard.response().toBuilder()
                     .setTopHits(neededHits(shard))
                     .clearFetched()
-                    .addAllAggregations(aggregations)
+                    .addAllAggregations(aggregations.get(shard.shard().ordinal()))
                     .build();
             FeatureGate.PROTOCOL.check(own, featureLevel);
             shardOf.apply(shard.shard().id()).setNodeId(shard.node().getId()).setResponse(own.toByteString());
-            aggregations = List.of();
         }
         for (SearchHit hit : response.hits().hits()) {
             shardOf.apply(hit.shardResult().shard().id())

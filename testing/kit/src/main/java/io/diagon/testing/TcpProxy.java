@@ -1,4 +1,4 @@
-package io.diagon.cluster.tests;
+package io.diagon.testing;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** A TCP proxy that simulates network faults: delays, dropped traffic and resets. */
-final class TcpProxy implements AutoCloseable {
+public final class TcpProxy implements AutoCloseable {
     private static final int CHUNK_BYTES = 64 << 10;
     /** Maximum of delayed chunks per direction of a connection. The proxy reads no more until one is delivered. */
     private static final int CHUNKS = 256;
@@ -26,7 +26,7 @@ final class TcpProxy implements AutoCloseable {
     private final Link toClient = new Link();
     private volatile boolean refusing;
 
-    TcpProxy() {
+    public TcpProxy() {
         try {
             listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
         } catch (IOException e) {
@@ -35,43 +35,45 @@ final class TcpProxy implements AutoCloseable {
         Thread.ofVirtual().name("proxy").start(this::accept);
     }
 
-    int port() {
+    /** The port that clients connect to. */
+    public int port() {
         return listener.getLocalPort();
     }
 
     /** Sets the port of the server. Earlier connections wait for it. */
-    void forwardTo(int port) {
+    public void forwardTo(int port) {
         target.complete(port);
     }
 
     /** Delays all traffic to the server. */
-    void delayRequests(Duration delay) {
+    public void delayRequests(Duration delay) {
         toServer.set(delay, false);
     }
 
     /** Delays all traffic from the server. */
-    void delayResponses(Duration delay) {
+    public void delayResponses(Duration delay) {
         toClient.set(delay, false);
     }
 
     /** Holds all traffic in both directions until {@link #heal}, without closing connections. */
-    void blackhole() {
+    public void blackhole() {
         toServer.set(Duration.ZERO, true);
         toClient.set(Duration.ZERO, true);
     }
 
     /** Holds the responses until {@link #heal}. Requests arrive. */
-    void holdResponses() {
+    public void holdResponses() {
         toClient.set(Duration.ZERO, true);
     }
 
     /** Resets all existing and new connections until {@link #heal}. */
-    void reset() {
+    public void reset() {
         refusing = true;
         sockets.forEach(TcpProxy::closeWithReset);
     }
 
-    void heal() {
+    /** Ends all faults. */
+    public void heal() {
         refusing = false;
         toServer.set(Duration.ZERO, false);
         toClient.set(Duration.ZERO, false);
@@ -133,6 +135,7 @@ final class TcpProxy implements AutoCloseable {
     }
 
     /** @param sent {@link System#nanoTime} of the arrival */
+    @SuppressWarnings("ArrayRecordComponent") // never compared
     private record Chunk(byte[] bytes, long sent) {}
 
     /** The state of one direction of all connections. */
