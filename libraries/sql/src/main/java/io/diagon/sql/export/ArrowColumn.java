@@ -2,6 +2,8 @@ package io.diagon.sql.export;
 
 import io.diagon.sql.table.Encoding;
 import io.diagon.sql.table.ShardColumn;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import org.apache.arrow.memory.ArrowBuf;
 import org.apache.arrow.vector.BitVectorHelper;
 import org.apache.arrow.vector.FieldVector;
@@ -54,21 +56,24 @@ record ArrowColumn(ShardColumn source, int from, int rows) {
         while (vector.getValueCapacity() < rows) {
             vector.reallocValidityAndOffsetBuffers();
         }
-        ArrowBuf offsets = vector.getOffsetBuffer();
-        byte[] utf8 = source.utf8();
+        ByteBuffer offsets = view(vector.getOffsetBuffer());
+        ByteBuffer data = view(vector.getDataBuffer());
         for (int i = 0, end = 0; i < rows; i++) {
             if (!source.isNull(from + i)) {
-                int text = (int) source.stored(from + i);
-                int start = source.textStart(text);
-                int length = source.textStart(text + 1) - start;
-                while (vector.getByteCapacity() < end + length) {
+                int length;
+                while ((length = source.tryCopyText(from + i, data, end)) < 0) {
                     vector.reallocDataBuffer();
+                    data = view(vector.getDataBuffer());
                 }
-                vector.getDataBuffer().setBytes(end, utf8, start, length);
                 end += length;
             }
-            offsets.setInt((i + 1L) * Integer.BYTES, end);
+            offsets.putInt((i + 1) * Integer.BYTES, end);
         }
         vector.setLastSet(rows - 1);
+    }
+
+    /** Unlike the buffer, it does not check the reference count for each value. It is valid until the vector grows. */
+    private static ByteBuffer view(ArrowBuf buffer) {
+        return buffer.nioBuffer(0, (int) buffer.capacity()).order(ByteOrder.LITTLE_ENDIAN);
     }
 }

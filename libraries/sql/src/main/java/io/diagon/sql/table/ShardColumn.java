@@ -3,11 +3,20 @@ package io.diagon.sql.table;
 import com.google.protobuf.ByteString;
 import io.diagon.protocol.aggregation.TableColumn;
 import io.diagon.sql.value.Type;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads one column of one table row by row. Not thread-safe. */
 public final class ShardColumn {
+    /** Most texts are short, so whole words copy them faster than a call that stops at their last byte. */
+    private static final int COPY_BYTES = 3 * Long.BYTES;
+
+    private static final VarHandle WORDS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
     private final TableColumn column;
     private final Encoding encoding;
     private final PackedLongs values;
@@ -18,7 +27,8 @@ public final class ShardColumn {
     /** Rows with the same text share it. Empty for {@link #withUtf8}. */
     private final @Nullable Object[] texts;
 
-    private byte @Nullable [] utf8;
+    /** The texts with {@link #COPY_BYTES} after them. Empty until the first copy. */
+    private byte[] padded = new byte[0];
 
     public ShardColumn(TableColumn column, Encoding encoding) {
         this(column, encoding, column.getTextCount());
@@ -80,22 +90,35 @@ public final class ShardColumn {
         return nulls.get(row) != 0;
     }
 
-    /** The encoded number of a row, or the index of its text. */
+    /** The encoded number of a row. */
     public long stored(int row) {
         return values.get(row);
     }
 
-    /** All distinct texts, one after the other. The caller must not change them. */
-    public byte[] utf8() {
-        if (utf8 == null) {
-            utf8 = column.getTexts().toByteArray();
+    /**
+     * Copies the text of a row into a little-endian buffer, and may overwrite some bytes after it.
+     *
+     * @return its length, or -1 if the buffer is too short
+     */
+    public int tryCopyText(int row, ByteBuffer target, int offset) {
+        if (padded.length == 0) {
+            padded = new byte[column.getTexts().size() + COPY_BYTES];
+            column.getTexts().copyTo(padded, 0);
         }
-        return utf8;
-    }
-
-    /** Where a text begins in {@link #utf8}, and the one before it ends. */
-    public int textStart(int index) {
-        return textEnds.start(index);
+        int index = (int) values.get(row);
+        int start = textEnds.start(index);
+        int length = (int) textEnds.get(index) - start;
+        if (offset + length + COPY_BYTES > target.limit()) {
+            return -1;
+        }
+        if (length > COPY_BYTES) {
+            target.put(offset, padded, start, length);
+        } else {
+            for (int i = 0; i < COPY_BYTES; i += Long.BYTES) {
+                target.putLong(offset + i, (long) WORDS.get(padded, start + i));
+            }
+        }
+        return length;
     }
 
     /** An estimate of the decoded size of a range of rows. */
@@ -106,7 +129,7 @@ public final class ShardColumn {
         if (column.getTextCount() > 0) {
             for (int position = start; position < end; position++) {
                 int index = (int) values.get(position);
-                bytes += textStart(index + 1) - textStart(index);
+                bytes += textEnds.get(index) - textEnds.start(index);
             }
         }
         return bytes;
