@@ -73,9 +73,14 @@ final class ReplayingNodes extends ShardSearchServiceGrpc.ShardSearchServiceImpl
         observer.onCompleted();
     }
 
-    /** Few nodes have hits of the page, so the real node can serve them all. */
+    /** Few nodes have hits of the page, so the real node can serve them all, but not their pings and renewals. */
     @Override
     public void fetch(NodeFetchRequest request, StreamObserver<NodeResponse> observer) {
+        if (request.getShardsList().stream().allMatch(shard -> shard.getDocsCount() == 0)) {
+            observer.onNext(NodeResponse.getDefaultInstance());
+            observer.onCompleted();
+            return;
+        }
         NodeFetchRequest.Builder forwarded = request.toBuilder();
         forwarded.getShardsBuilderList().forEach(shard -> redirect(shard.getTargetBuilder()));
         ShardSearchServiceGrpc.newStub(channel).fetch(forwarded.build(), observer);

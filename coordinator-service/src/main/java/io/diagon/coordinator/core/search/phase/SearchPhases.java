@@ -208,8 +208,13 @@ public final class SearchPhases {
     /** An invalid search runs again on the omitted shards too, so that each of them reports its failure. */
     private PendingResult<SearchRun.Queried> query(SearchRun run, ReaderRenewal.HeldReaders readers) {
         long start = System.nanoTime();
+        boolean fetches = run.plan().body().getShard().getSize() > 0;
         return queryPhase
-                .start(run.plan().without(run.omitted()), run.deadline(), run.tracked(), readers::add)
+                .start(
+                        run.plan().without(run.omitted()),
+                        run.deadline(),
+                        run.tracked(),
+                        fetches ? readers::add : (_, _) -> {})
                 .thenStart(results -> !run.omitted().isEmpty()
                                 && results.failures().stream()
                                         .anyMatch(each -> each.code().status() == 400)
