@@ -210,6 +210,6 @@ public record OperatorPlanner(Pushdown pushdown) {
                 join.getJoinType(),
                 keys,
                 RexUtil.composeConjunction(RelTypes.REX, rest),
-                Optimizer.isSorted(join.getLeft()));
+                Relation.isSorted(join.getLeft(), true));
     }
 }

@@ -11,12 +11,9 @@ import org.apache.calcite.plan.hep.HepMatchOrder;
 import org.apache.calcite.plan.hep.HepPlanner;
 import org.apache.calcite.plan.hep.HepProgram;
 import org.apache.calcite.rel.RelNode;
-import org.apache.calcite.rel.core.Aggregate;
 import org.apache.calcite.rel.core.Join;
 import org.apache.calcite.rel.core.JoinRelType;
-import org.apache.calcite.rel.core.Project;
 import org.apache.calcite.rel.core.RelFactories;
-import org.apache.calcite.rel.core.Sort;
 import org.apache.calcite.rel.logical.LogicalJoin;
 import org.apache.calcite.rel.metadata.RelMetadataQuery;
 import org.apache.calcite.rel.rules.CoreRules;
@@ -123,7 +120,8 @@ final class Optimizer {
             return Optional.empty();
         }
         RelBuilder builder = RelFactories.LOGICAL_BUILDER.create(join.getCluster(), null);
-        return Optional.of(isSorted(join.getLeft()) ? swappedInOrder(join, builder) : swap(join, builder));
+        return Optional.of(
+                Relation.isSorted(join.getLeft(), true) ? swappedInOrder(join, builder) : swap(join, builder));
     }
 
     private static RelNode swap(Join join, RelBuilder builder) {
@@ -150,17 +148,6 @@ final class Optimizer {
                 .sort(width)
                 .projectExcept(builder.field(width))
                 .build();
-    }
-
-    /** Whether the order of the rows comes from a sort, or a window has numbered them. */
-    static boolean isSorted(RelNode node) {
-        return switch (node) {
-            case Sort sort when !sort.getCollation().getKeys().isEmpty() -> true;
-            case Project project when project.containsOver() -> true;
-            case Aggregate _ -> false;
-            case Join join -> isSorted(join.getLeft());
-            default -> node.getInputs().stream().anyMatch(Optimizer::isSorted);
-        };
     }
 
     private RelNode apply(RelNode node, List<RelOptRule> rules) {

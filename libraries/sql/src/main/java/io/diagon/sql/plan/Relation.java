@@ -12,7 +12,11 @@ import org.apache.calcite.plan.RelOptUtil;
 import org.apache.calcite.rel.RelCollations;
 import org.apache.calcite.rel.RelFieldCollation;
 import org.apache.calcite.rel.RelNode;
+import org.apache.calcite.rel.core.Aggregate;
 import org.apache.calcite.rel.core.CorrelationId;
+import org.apache.calcite.rel.core.Join;
+import org.apache.calcite.rel.core.Project;
+import org.apache.calcite.rel.core.Sort;
 import org.apache.calcite.rel.logical.LogicalFilter;
 import org.apache.calcite.rel.logical.LogicalProject;
 import org.apache.calcite.rel.logical.LogicalSort;
@@ -106,5 +110,23 @@ public record Relation(RelNode node, List<Column> columns) {
                 RelCollations.of(keys),
                 offset == 0 ? null : number.apply(offset),
                 limit < 0 ? null : number.apply(limit));
+    }
+
+    /**
+     * Whether the order of the rows comes from a sort.
+     *
+     * @param orPartly whether the order of a window counts too, and that of a later input of a union
+     */
+    public static boolean isSorted(RelNode node, boolean orPartly) {
+        return switch (node) {
+            case Sort sort when !sort.getCollation().getKeys().isEmpty() -> true;
+            case Project project when orPartly && project.containsOver() -> true;
+            case Aggregate _ -> false;
+            case Join join -> isSorted(join.getLeft(), orPartly);
+            default ->
+                node.getInputs().stream()
+                        .limit(orPartly ? Long.MAX_VALUE : 1)
+                        .anyMatch(input -> isSorted(input, orPartly));
+        };
     }
 }

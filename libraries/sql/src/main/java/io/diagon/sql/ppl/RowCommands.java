@@ -7,8 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.apache.calcite.rel.RelNode;
-import org.apache.calcite.rel.logical.LogicalAggregate;
 import org.apache.calcite.rel.logical.LogicalSort;
 
 /** The commands that choose rows and order them. */
@@ -31,7 +29,7 @@ final class RowCommands {
 
     /** Keeps sorted rows in their order across a join, whose sides the optimizer may swap. */
     static Pipe inOrder(Pipe pipe, UnaryOperator<Pipe> join) {
-        if (!isSorted(pipe.node())) {
+        if (!Relation.isSorted(pipe.node(), false)) {
             return join.apply(pipe);
         }
         Pipe joined = join.apply(pipe.numbered(List.of()));
@@ -94,19 +92,12 @@ final class RowCommands {
                             -1),
                     pipe.columns());
         }
-        if (isSorted(pipe.node())) {
+        if (Relation.isSorted(pipe.node(), false)) {
             Pipe numbered = pipe.numbered(List.of());
             return numbered.sort(numbered.last(), true);
         }
         int time = pipe.find(RelativeTimes.FIELD);
         return time < 0 ? pipe : pipe.sort(pipe.at(time), true);
-    }
-
-    private static boolean isSorted(RelNode node) {
-        return (node instanceof LogicalSort sort
-                        && !sort.getCollation().getKeys().isEmpty())
-                || (!(node instanceof LogicalAggregate)
-                        && node.getInputs().stream().limit(1).anyMatch(RowCommands::isSorted));
     }
 
     static Pipe dedup(Pipe input) {
