@@ -98,6 +98,20 @@ class SqlPushdownTest extends SharedClusterTest {
                 .toList());
     }
 
+    /** So many texts come as hashes although they would fit. */
+    @Test
+    void textsThatTwoShardsShareCountOnce() {
+        for (int first : List.of(0, 59_000)) {
+            rest.put("/texts" + first, "{\"mappings\": {\"properties\": {\"k\": {\"type\": \"keyword\"}}}}");
+            rest.put(
+                    "/texts" + first + "/_doc/1?refresh",
+                    "{\"k\": " + IntStream.range(first, first + 60_000).boxed().toList() + "}");
+        }
+        String query =
+                SqlTest.body("SELECT count(DISTINCT k), count(*) FROM texts*").toString();
+        assertThat(rest.post("/_plugins/_sql", query).path("datarows")).hasToString("[[119000,2]]");
+    }
+
     @Test
     void onlyTheFirstRowsOfEachGroupLeaveTheEngine() throws Exception {
         fill("firsts", 0, 3);

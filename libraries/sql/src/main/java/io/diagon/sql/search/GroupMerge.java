@@ -52,14 +52,14 @@ final class GroupMerge {
                     ? partitions.divide(table, response, hashes).allMatch(this::read)
                     : emitKept(response);
         }
-        GroupPage page = new GroupPage(response.shards(), table.getKeysCount(), response.memory());
+        GroupPage page = new GroupPage(response.shards(), table, response.memory());
         if (plan.limit() == Integer.MAX_VALUE) {
-            return page.forEachBatch(table.getIsSorted(), batch -> emit(columns(batch), size(batch)));
+            return page.forEachBatch(batch -> emit(columns(batch), size(batch)));
         }
         TopGroups top = new TopGroups(plan.order(), plan.totalOrder(), plan.limit(), execution, response.memory());
         int counts = table.getKeysCount() + table.getTopMeasure();
         long[] maxIncomplete = {-1};
-        page.forEachBatch(table.getIsSorted(), batch -> {
+        page.forEachBatch(batch -> {
             List<GroupColumn> columns = columns(batch);
             top.add(columns, size(batch));
             if (table.hasTopMeasure()) {

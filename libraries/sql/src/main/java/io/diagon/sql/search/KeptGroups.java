@@ -65,7 +65,7 @@ final class KeptGroups {
         if (!PartitionReader.fits(table, page)) {
             return smaller(table, page).map(each -> new Request(each, metrics)).toList();
         }
-        GroupBatch batch = new GroupPage(page.shards(), table.getKeysCount(), page.memory()).whole();
+        GroupBatch batch = new GroupPage(page.shards(), table, page.memory()).whole();
         int[] owners = groups.add(batch, plan.request().keysOf(batch));
         // Partitions of distinct values each have all rows, so only the first page counts for the other aggregates.
         boolean hasNewRows = isFirstPage || !plan.request().hasDistinct();

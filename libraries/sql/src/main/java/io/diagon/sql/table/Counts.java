@@ -20,12 +20,10 @@ public final class Counts extends Totals {
     @Override
     public void merge(GroupBatch batch, int column, int[] groups, MemoryAccount memory) {
         if (!batch.page.column(column).hasLists) {
-            batch.forEachCell(column, groups, (group, count) -> counts[group] += count);
+            batch.addCells(column, groups, counts);
             return;
         }
-        GroupLists lists = new GroupLists(batch, batch.page.column(column), groups, counts.length);
-        Arrays.setAll(counts, group -> counts[group] + lists.size(group));
-        forEachRepetition(lists, buffer(batch, lists), (group, _) -> counts[group]--);
+        addAll(new DistinctValues(batch, column, groups, counts.length), (group, _) -> counts[group]--);
     }
 
     /**
@@ -35,44 +33,39 @@ public final class Counts extends Totals {
      * @return a {@code Measure.hash_filter} for exactly the texts that are not counted; empty if all are
      */
     public ByteString mergeHashes(GroupBatch batch, int column, int[] groups) {
-        GroupLists lists = new GroupLists(batch, batch.page.column(column), groups, counts.length);
-        long[] hashes = buffer(batch, lists);
+        DistinctValues hashes = new DistinctValues(batch, column, groups, counts.length);
         BitSet filter = new BitSet();
-        forEachRepetition(lists, hashes, (_, hash) -> filter.set((int) hash & (FILTER_BITS - 1)));
-        Arrays.setAll(counts, group -> counts[group] + lists.size(group));
+        addAll(hashes, (_, hash) -> filter.set((int) hash & (FILTER_BITS - 1)));
         if (filter.isEmpty()) {
             return ByteString.EMPTY;
         }
         for (int group = 0; group < counts.length; group++) {
-            lists.read(group, hashes);
-            for (int i = 0; i < lists.size(group); i++) {
-                counts[group] -= filter.get((int) hashes[i] & (FILTER_BITS - 1)) ? 1 : 0;
-            }
+            counts[group] -= hashes.count(group, hash -> filter.get((int) hash & (FILTER_BITS - 1)));
         }
         return ByteString.copyFrom(Arrays.copyOf(filter.toByteArray(), FILTER_BITS / Byte.SIZE));
     }
 
-    /** Pays twice, because the sort merges sorted lists into a second array. */
-    private static long[] buffer(GroupBatch batch, GroupLists lists) {
-        batch.memory().add(2L * Long.BYTES * lists.maxSize(), "distinct values");
-        return new long[lists.maxSize()];
-    }
-
-    private void forEachRepetition(GroupLists lists, long[] values, GroupBatch.Cell repeated) {
+    /** Counts the repetitions too, and passes them. */
+    private void addAll(DistinctValues values, GroupBatch.Cell repeated) {
         for (int group = 0; group < counts.length; group++) {
-            lists.read(group, values);
-            Arrays.sort(values, 0, lists.size(group));
-            for (int i = 1; i < lists.size(group); i++) {
-                if (values[i] == values[i - 1]) {
-                    repeated.accept(group, values[i]);
-                }
-            }
+            counts[group] += values.size(group);
+            values.forEachRepetition(group, repeated);
         }
     }
 
     @Override
     public Object get(int group) {
         return counts[group];
+    }
+
+    @Override
+    public int skipBelow(int from, int to, Object bound) {
+        long least = (Long) bound;
+        int group = from;
+        while (group < to && counts[group] < least) {
+            group++;
+        }
+        return group;
     }
 
     @Override

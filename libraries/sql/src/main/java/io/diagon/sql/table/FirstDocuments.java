@@ -47,7 +47,7 @@ public final class FirstDocuments {
     /** Returns at least one query. Together they match the documents, and each has higher numbers than the last. */
     public List<DocListQuery> merge(TableAggregation.Builder request, Cluster.Page page) {
         List<ShardTables> shards = page.shards().stream().sorted(SHARD_ORDER).toList();
-        new GroupPage(shards, request.getKeysCount(), page.memory()).forEachBatch(request.getIsSorted(), batch -> {
+        new GroupPage(shards, request, page.memory()).forEachBatch(batch -> {
             page.memory().add(2L * Long.BYTES * add(batch), "first rows");
             return true;
         });

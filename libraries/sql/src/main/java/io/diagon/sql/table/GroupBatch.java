@@ -33,13 +33,13 @@ public final class GroupBatch {
         this.memory = memory;
         int rows = IntStream.of(to).sum() - IntStream.of(from).sum();
         boolean areDistinct = from.length == 1 && from[0] == 0;
-        memory.add(rows * (areDistinct ? 2L * Integer.BYTES : 5L * Integer.BYTES + 3L * Long.BYTES), "groups");
+        memory.add(rows * (areDistinct ? 2L : 5L) * Integer.BYTES, "groups");
         tables = new int[rows];
         positions = new int[rows];
-        for (int table = 0, row = 0; table < from.length; table++) {
-            for (int position = from[table]; position < to[table]; position++, row++) {
-                tables[row] = table;
-                positions[row] = position;
+        for (int table = 0, row = 0; table < from.length; row += rowsOf(table++)) {
+            Arrays.fill(tables, row, row + rowsOf(table), table);
+            for (int i = 0, first = from[table], count = rowsOf(table); i < count; i++) {
+                positions[row + i] = first + i;
             }
         }
         if (areDistinct) {
@@ -47,32 +47,40 @@ public final class GroupBatch {
             groups = keyPositions = positions;
             return;
         }
-        RowRanks ranks = new RowRanks(rows);
-        long[] buffer = new long[rows];
+        groups = new int[rows];
+        page.ranks.begin(groups);
         for (MergedColumn key : page.keys) {
-            addKey(key, buffer, ranks);
+            page.ranks.add(values -> read(key, values), nullsOf(key));
         }
-        keyTables = new int[ranks.rank()];
+        keyTables = new int[page.ranks.rank()];
         keyPositions = new int[keyTables.length];
-        groups = ranks.ofRow;
         for (int row = 0; row < rows; row++) {
             keyTables[groups[row]] = tables[row];
             keyPositions[groups[row]] = positions[row];
         }
     }
 
-    private void addKey(MergedColumn key, long[] values, RowRanks ranks) {
+    private int rowsOf(int table) {
+        return to[table] - from[table];
+    }
+
+    private void read(MergedColumn column, long[] values) {
+        for (int table = 0, row = 0; table < from.length; row += rowsOf(table++)) {
+            column.of(table).read(from[table], to[table], values, row);
+        }
+    }
+
+    private BitSet nullsOf(MergedColumn column) {
         BitSet nulls = new BitSet();
-        for (int table = 0, row = 0; table < from.length; table++) {
-            MergedColumn.Part part = key.of(table);
-            for (int position = from[table]; position < to[table]; position++, row++) {
-                values[row] = part.value(position);
-                if (part.isNull(position)) {
-                    nulls.set(row);
+        for (int table = 0, row = 0; table < from.length; row += rowsOf(table++)) {
+            MergedColumn.Part part = column.of(table);
+            for (int i = 0; part.hasNulls() && i < rowsOf(table); i++) {
+                if (part.isNull(from[table] + i)) {
+                    nulls.set(row + i);
                 }
             }
         }
-        ranks.add(values, nulls);
+        return nulls;
     }
 
     /** The number of groups. */
@@ -110,6 +118,18 @@ public final class GroupBatch {
             for (int position = from[table]; position < to[table]; position++, row++) {
                 if (owners[row] >= 0 && !part.isNull(position)) {
                     cell.accept(owners[row], part.value(position));
+                }
+            }
+        }
+    }
+
+    /** Like {@link #forEachCell} for a column without nulls, but adds each value to its group without a call. */
+    void addCells(int column, int[] owners, long[] sums) {
+        for (int table = 0, row = 0; table < from.length; row += rowsOf(table++)) {
+            MergedColumn.Part part = page.column(column).of(table);
+            for (int i = 0, first = from[table], count = rowsOf(table); i < count; i++) {
+                if (owners[row + i] >= 0) {
+                    sums[owners[row + i]] += part.value(first + i);
                 }
             }
         }

@@ -22,6 +22,11 @@ public interface GroupColumn {
         return get(group) == null;
     }
 
+    /** May skip groups with a lower value. Returns the first other one, or {@code to}. */
+    default int skipBelow(int from, int to, Object bound) {
+        return from;
+    }
+
     /** Neither value is null. */
     default int compare(int one, int other) {
         return Values.compare(Objects.requireNonNull(get(one)), Objects.requireNonNull(get(other)));

@@ -58,14 +58,4 @@ final class GroupLists {
             offset += to - from;
         }
     }
-
-    /** Copies the elements of the group to the front of the array. */
-    void read(int group, long[] values) {
-        forEach(group, (table, from, to, offset) -> {
-            MergedColumn.Part part = column.of(table);
-            for (int i = from; i < to; i++) {
-                values[offset + i - from] = part.value(i);
-            }
-        });
-    }
 }

@@ -45,8 +45,20 @@ public final class GroupOrder {
         return sorted(kept.isEmpty() ? few.stream() : kept.stream());
     }
 
-    /** Whether the group comes before a row of {@link GroupColumn#row}. */
-    boolean isBefore(int group, Object[] row) {
+    /** Returns the groups below {@code count} that come before a row of {@link GroupColumn#row}. */
+    IntStream before(Object[] row, int count) {
+        Object least = keys.length > 0 && keys[0].direction.isDescending() ? row[keys[0].getFieldIndex()] : null;
+        IntStream.Builder found = IntStream.builder();
+        for (int group = 0; group < count; group++) {
+            group = least == null ? group : columns[0].skipBelow(group, count, least);
+            if (group < count && isBefore(group, row)) {
+                found.add(group);
+            }
+        }
+        return found.build();
+    }
+
+    private boolean isBefore(int group, Object[] row) {
         for (int i = 0; i < keys.length; i++) {
             Object one = columns[i].get(group);
             Object other = row[keys[i].getFieldIndex()];

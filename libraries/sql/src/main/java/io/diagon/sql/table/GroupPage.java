@@ -2,6 +2,7 @@ package io.diagon.sql.table;
 
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.aggregation.ShardTables;
+import io.diagon.protocol.aggregation.TableAggregationOrBuilder;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -14,13 +15,15 @@ import java.util.stream.IntStream;
  * by their keys. So the tables stay packed, and the arrays of a batch fit into the processor's cache. Not thread-safe.
  */
 public final class GroupPage {
-    private static final int ROWS_OF_A_BATCH = 16_384;
+    static final int ROWS_OF_A_BATCH = 16_384;
 
     /** Each batch looks at all tables. */
     private static final int MIN_ROWS_OF_A_TABLE = 256;
 
     final List<ShardTables> shards;
     final MergedColumn[] keys;
+    final boolean isSorted;
+    final RowRanks ranks;
     private final Map<Integer, MergedColumn> columns = new HashMap<>();
     private final MemoryAccount memory;
     private final int[] sizes;
@@ -29,11 +32,13 @@ public final class GroupPage {
     private long paidBytes;
 
     /** @param shards each has one table, with the keys as its first columns */
-    public GroupPage(List<ShardTables> shards, int keyCount, MemoryAccount memory) {
+    public GroupPage(List<ShardTables> shards, TableAggregationOrBuilder request, MemoryAccount memory) {
         this.shards = shards;
         this.memory = memory;
+        isSorted = request.getIsSorted();
+        ranks = new RowRanks(memory);
         sizes = shards.stream().mapToInt(shard -> shard.getTables(0).getRows()).toArray();
-        keys = IntStream.range(0, keyCount).mapToObj(this::column).toArray(MergedColumn[]::new);
+        keys = IntStream.range(0, request.getKeysCount()).mapToObj(this::column).toArray(MergedColumn[]::new);
     }
 
     MergedColumn column(int position) {
@@ -52,7 +57,7 @@ public final class GroupPage {
     }
 
     /** Passes at least one batch, and only one unless the tables are sorted. Returns false as soon as the sink does. */
-    public boolean forEachBatch(boolean isSorted, Predicate<GroupBatch> sink) {
+    public boolean forEachBatch(Predicate<GroupBatch> sink) {
         int[] from = new int[sizes.length];
         do {
             int[] to = isSorted ? endsOfBatch(from) : sizes;
@@ -73,9 +78,14 @@ public final class GroupPage {
         });
     }
 
+    /** The most rows that a batch takes from each of so many sorted inputs. */
+    static int offer(int inputs) {
+        return Math.max(MIN_ROWS_OF_A_TABLE, ROWS_OF_A_BATCH / Math.max(1, inputs));
+    }
+
     /** Each table offers the same number of rows. The batch ends before the least key that follows an offer. */
     private int[] endsOfBatch(int[] from) {
-        int offer = Math.max(MIN_ROWS_OF_A_TABLE, ROWS_OF_A_BATCH / Math.max(1, sizes.length));
+        int offer = offer(sizes.length);
         int least = -1;
         for (int table = 0; table < sizes.length; table++) {
             if (from[table] + offer < sizes[table]

@@ -25,6 +25,10 @@ final class MergedColumn {
             this.textNumbers = textNumbers;
         }
 
+        boolean hasNulls() {
+            return !nulls.isZero();
+        }
+
         boolean isNull(int position) {
             return nulls.get(position) != 0;
         }
@@ -32,6 +36,18 @@ final class MergedColumn {
         /** That of a null is undefined. */
         long value(int position) {
             return textNumbers.length == 0 ? values.get(position) : textNumbers[(int) values.get(position)];
+        }
+
+        /** Copies the values from {@code from} to before {@code to}. */
+        void read(int from, int to, long[] out, int offset) {
+            for (int i = 0; i < to - from; i++) {
+                out[offset + i] = values.get(from + i);
+            }
+            if (textNumbers.length > 0) {
+                for (int i = offset; i < offset + to - from; i++) {
+                    out[i] = textNumbers[(int) out[i]];
+                }
+            }
         }
 
         /** Where the list of a row begins, and that of the row before it ends. */

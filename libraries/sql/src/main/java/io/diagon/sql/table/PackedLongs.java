@@ -22,6 +22,11 @@ final class PackedLongs {
         return width == 0 ? base : base + (data.getLong(index * width) & mask);
     }
 
+    /** Whether all numbers are known to be 0 without a read. */
+    boolean isZero() {
+        return width == 0 && base == 0;
+    }
+
     /** For the ends of consecutive parts: where a part begins. */
     int start(int index) {
         return index == 0 ? 0 : (int) get(index - 1);

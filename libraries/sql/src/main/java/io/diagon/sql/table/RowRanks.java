@@ -1,82 +1,131 @@
 package io.diagon.sql.table;
 
+import io.diagon.memory.MemoryAccount;
 import java.util.Arrays;
 import java.util.BitSet;
-import java.util.stream.IntStream;
+import java.util.function.Consumer;
 
 /**
  * Numbers the distinct rows of some columns in ascending order. It packs the columns of a row into one long, and
- * replaces the longs by their ranks whenever they are full. {@link Arrays#sort(long[])} merges sorted runs.
+ * replaces the longs by their ranks whenever they are full. All batches of a page reuse its arrays. Not thread-safe.
  */
 final class RowRanks {
-    /** The result of {@link #rank}. */
-    final int[] ofRow;
+    private static final int MAX_DIGIT_BITS = 11;
 
-    private final long[] codes;
-    private final int rowBits;
+    private final MemoryAccount memory;
+    private long[] values = {};
+    private long[] codes = {};
+    private long[] spare = {};
+    private int[] ranks = {};
+    private int rowBits;
     private int codeBits;
     private int count;
 
-    RowRanks(int rows) {
-        ofRow = new int[rows];
-        codes = new long[rows];
+    RowRanks(MemoryAccount memory) {
+        this.memory = memory;
+    }
+
+    /** Begins a batch. The array gets the rank of each row. */
+    void begin(int[] result) {
+        int rows = result.length;
+        if (rows > codes.length) {
+            memory.add(3L * Long.BYTES * (rows - codes.length), "groups");
+            values = new long[rows];
+            codes = new long[rows];
+            spare = new long[rows];
+        }
+        Arrays.fill(codes, 0, rows, 0);
+        ranks = result;
         rowBits = bitsOf(rows);
+        codeBits = count = 0;
     }
 
     private static int bitsOf(long unsigned) {
         return Long.SIZE - Long.numberOfLeadingZeros(unsigned);
     }
 
-    /** Adds the next column, whose nulls come first. It overwrites their values. */
-    void add(long[] values, BitSet nulls) {
-        if (!nulls.isEmpty()) {
-            long any = values[nulls.nextClearBit(0) % values.length];
-            nulls.stream().forEach(row -> values[row] = any);
-            add(IntStream.range(0, values.length)
-                    .mapToLong(row -> nulls.get(row) ? 0 : 1)
-                    .toArray());
+    /** Adds the next column, which writes its values to the front of an array. Its nulls come first. */
+    void add(Consumer<long[]> column, BitSet nulls) {
+        if (nulls.isEmpty()) {
+            column.accept(values);
+        } else {
+            Arrays.fill(values, 1);
+            replace(nulls, 0);
+            packValues();
+            column.accept(values);
+            replace(nulls, values[nulls.nextClearBit(0) % ranks.length]);
         }
-        add(values);
+        packValues();
     }
 
-    private void add(long[] values) {
+    private void replace(BitSet rows, long value) {
+        rows.stream().forEach(row -> values[row] = value);
+    }
+
+    private void packValues() {
         long min = Long.MAX_VALUE;
         long max = Long.MIN_VALUE;
-        for (long value : values) {
-            min = Math.min(min, value);
-            max = Math.max(max, value);
+        for (int row = 0; row < ranks.length; row++) {
+            min = Math.min(min, values[row]);
+            max = Math.max(max, values[row]);
         }
-        for (int left = bitsOf(max - min); left > 0 && count < codes.length; ) {
+        for (int left = bitsOf(max - min); left > 0 && count < ranks.length; ) {
             int taken = Math.min(left, Long.SIZE - 1 - rowBits - codeBits);
             left -= taken;
             codeBits += taken;
-            for (int row = 0; row < codes.length; row++) {
+            for (int row = 0; row < ranks.length; row++) {
                 codes[row] = (codes[row] << taken) | (((values[row] - min) >>> left) & ((1L << taken) - 1));
             }
             if (left > 0) {
                 codeBits = bitsOf(rank());
-                Arrays.setAll(codes, row -> ofRow[row]);
+                for (int row = 0; row < ranks.length; row++) {
+                    codes[row] = ranks[row];
+                }
             }
         }
     }
 
     /** Returns the number of distinct rows. Call it once, after the last column. */
     int rank() {
-        if (count == codes.length) {
+        if (count == ranks.length) {
             return count;
         }
-        for (int row = 0; row < codes.length; row++) {
+        for (int row = 0; row < ranks.length; row++) {
             codes[row] = (codes[row] << rowBits) | row;
         }
-        Arrays.sort(codes);
+        int passes = Math.ceilDiv(codeBits, Math.min(rowBits, MAX_DIGIT_BITS));
+        for (int pass = 0; pass < passes; pass++) {
+            int bits = Math.ceilDiv(codeBits, passes);
+            sortByDigit(rowBits + pass * bits, (1 << bits) - 1);
+        }
         int rank = -1;
         long previous = -1;
-        for (long code : codes) {
-            rank += code >>> rowBits == previous ? 0 : 1;
-            previous = code >>> rowBits;
-            ofRow[(int) code & ((1 << rowBits) - 1)] = rank;
+        for (int i = 0; i < ranks.length; i++) {
+            long code = codes[i] >>> rowBits;
+            rank += Long.signum(code - previous);
+            previous = code;
+            ranks[(int) codes[i] & ((1 << rowBits) - 1)] = rank;
         }
         count = rank + 1;
         return count;
+    }
+
+    /** A pass of a radix sort. A merge of the tables would mispredict its branches, and grow with their number. */
+    private void sortByDigit(int shift, int mask) {
+        long[] from = codes;
+        long[] to = spare;
+        int[] next = new int[mask + 1];
+        for (int i = 0; i < ranks.length; i++) {
+            next[(int) (from[i] >>> shift) & mask]++;
+        }
+        for (int digit = mask, end = ranks.length; digit >= 0; digit--) {
+            end -= next[digit];
+            next[digit] = end;
+        }
+        for (int i = 0; i < ranks.length; i++) {
+            to[next[(int) (from[i] >>> shift) & mask]++] = from[i];
+        }
+        codes = to;
+        spare = from;
     }
 }

@@ -43,9 +43,9 @@ public final class TopGroups {
         if (rows.size() >= (bound == null ? limit : 2 * limit)) {
             bound = rows().getLast();
         }
-        GroupOrder partial = new GroupOrder(columns, order, execution);
-        IntStream candidates =
-                IntStream.range(0, count).filter(group -> bound == null || partial.isBefore(group, bound));
+        IntStream candidates = bound == null
+                ? IntStream.range(0, count)
+                : new GroupOrder(columns, order, execution).before(bound, count);
         for (int group : new GroupOrder(columns, totalOrder, execution).first(limit, candidates)) {
             rows.add(GroupColumn.row(columns, group));
             if (rows.size() > paidRows) {

@@ -76,13 +76,13 @@ public abstract class Totals implements GroupColumn {
 
         @Override
         public void merge(GroupBatch batch, int column, int[] groups, MemoryAccount memory) {
-            batch.forEachCell(column, groups, (group, count) -> counts[group] += count);
+            batch.addCells(column, groups, counts);
             batch.forEachCell(column + 1, groups, (group, low) -> {
                 long sum = lows[group] + low;
                 carries[group] += ((lows[group] ^ sum) & (low ^ sum)) < 0 ? Long.signum(low) : 0;
                 lows[group] = sum;
             });
-            batch.forEachCell(column + 2, groups, (group, carry) -> carries[group] += carry);
+            batch.addCells(column + 2, groups, carries);
         }
 
         @Override
@@ -119,7 +119,7 @@ public abstract class Totals implements GroupColumn {
 
         @Override
         public void merge(GroupBatch batch, int column, int[] groups, MemoryAccount memory) {
-            batch.forEachCell(column, groups, (group, count) -> counts[group] += count);
+            batch.addCells(column, groups, counts);
             batch.forEachCell(column + 1, groups, (group, sum) -> sums[group] += Encoding.toDouble(sum));
         }
 

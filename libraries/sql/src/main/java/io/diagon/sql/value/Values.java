@@ -179,6 +179,9 @@ public final class Values {
         if (one instanceof String a && other instanceof String b) {
             return compareCodePoints(a, b);
         }
+        if (one instanceof Double a && other instanceof Double b) {
+            return Double.compare(a + 0.0, b + 0.0); // the sum makes -0.0 equal to 0.0
+        }
         if (Type.of(one).isTemporal() || Type.of(other).isTemporal()) {
             return Times.toTimestamp(one).compareTo(Times.toTimestamp(other));
         }
@@ -189,7 +192,7 @@ public final class Values {
         if (isExact(one) && isExact(other)) {
             return toDecimal(one).compareTo(toDecimal(other));
         }
-        return Double.compare(toDouble(one) + 0.0, toDouble(other) + 0.0); // the sum makes -0.0 equal to 0.0
+        return compare(toDouble(one), toDouble(other));
     }
 
     /** True for a long and for an unsigned long. */
