@@ -76,7 +76,7 @@ public final class FirstDocuments {
         int[] positions = new int[tables.length];
         GroupOrder byKeys = new GroupOrder(
                 columns.stream()
-                        .map(column -> column.view(tables, positions, LONGS))
+                        .map(column -> column.view(row -> tables[row], row -> positions[row], LONGS))
                         .toList(),
                 order,
                 execution);

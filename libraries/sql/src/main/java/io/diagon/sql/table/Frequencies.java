@@ -24,8 +24,8 @@ abstract class Frequencies extends Totals {
         MergedColumn frequencies = batch.page.column(column + 1);
         for (int row = 0; row < groups.length; row++) {
             MergedColumn.Part own = values.of(batch.tables[row]);
-            int end = groups[row] < 0 ? 0 : own.start(batch.positions[row] + 1);
-            for (int i = own.start(batch.positions[row]); i < end; i++) {
+            int end = groups[row] < 0 ? 0 : own.start(batch.position(row) + 1);
+            for (int i = own.start(batch.position(row)); i < end; i++) {
                 add(groups[row], own.value(i), frequencies.of(batch.tables[row]).value(i), memory);
             }
         }

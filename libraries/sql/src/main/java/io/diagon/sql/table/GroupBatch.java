@@ -12,19 +12,19 @@ import java.util.stream.LongStream;
 public final class GroupBatch {
     final GroupPage page;
 
-    /** By row: its table, and its position there. */
-    final int[] tables;
+    /** By row. */
+final int[] tables;
 
-    final int[] positions;
+/** By table: the position of a row there, minus the row. */
+private final int[] offsets;
+
     private final int[] from;
     private final int[] to;
     private final MemoryAccount memory;
     private final int[] groups;
 
-    /** By group: the same for one of its rows. */
-    private final int[] keyTables;
-
-    private final int[] keyPositions;
+    /** By group: one of its rows. */
+private final int[] keyRows;
 
     GroupBatch(GroupPage page, int[] from, int[] to, MemoryAccount memory) {
         this.page = page;
@@ -33,32 +33,28 @@ public final class GroupBatch {
         this.memory = memory;
         int rows = IntStream.of(to).sum() - IntStream.of(from).sum();
         boolean areDistinct = from.length == 1 && from[0] == 0;
-        memory.add(rows * (areDistinct ? 2L : 5L) * Integer.BYTES, "groups");
+        memory.add(rows * (areDistinct ? 2L : 4L) * Integer.BYTES, "groups");
         tables = new int[rows];
-        positions = new int[rows];
+        offsets = new int[from.length];
+groups = new int[rows];
         for (int table = 0, row = 0; table < from.length; row += rowsOf(table++)) {
             Arrays.fill(tables, row, row + rowsOf(table), table);
-            for (int i = 0, first = from[table], count = rowsOf(table); i < count; i++) {
-                positions[row + i] = first + i;
-            }
+            offsets[table] = from[table] - row;
         }
         if (areDistinct) {
-            keyTables = tables;
-            groups = keyPositions = positions;
-            return;
-        }
-        groups = new int[rows];
+            Arrays.setAll(groups, row -> row);
+keyRows = groups;
+return;}
         page.ranks.begin(groups);
         for (MergedColumn key : page.keys) {
             page.ranks.add(values -> read(key, values), nullsOf(key));
         }
-        keyTables = new int[page.ranks.rank()];
-        keyPositions = new int[keyTables.length];
-        for (int row = 0; row < rows; row++) {
-            keyTables[groups[row]] = tables[row];
-            keyPositions[groups[row]] = positions[row];
-        }
-    }
+        keyRows = new int[page.ranks.rank()];
+for (int row = 0; row < rows; row++) { keyRows[groups[row]] = row; }
+}
+
+/** The position of a row in its table. */
+int position(int row) { return row + offsets[tables[row]]; }
 
     private int rowsOf(int table) {
         return to[table] - from[table];
@@ -85,7 +81,7 @@ public final class GroupBatch {
 
     /** The number of groups. */
     public int size() {
-        return keyTables.length;
+        return keyRows.length;
     }
 
     /** Pays for what lives as long as this batch. */
@@ -100,7 +96,7 @@ public final class GroupBatch {
 
     /** A view of one key column, indexed by group. */
     public GroupColumn key(int position, Encoding encoding) {
-        return page.keys[position].view(keyTables, keyPositions, encoding);
+        return page.keys[position].view(group -> tables[keyRows[group]], group -> position(keyRows[group]), encoding);
     }
 
     interface Cell {

@@ -38,7 +38,7 @@ final class GroupLists {
     }
 
     private int start(int row, int ahead) {
-        return column.of(batch.tables[row]).start(batch.positions[row] + ahead);
+        return column.of(batch.tables[row]).start(batch.position(row) + ahead);
     }
 
     /** The elements of all lists of the group. */

@@ -1,5 +1,6 @@
 package io.diagon.sql.table;
 
+import java.util.function.IntUnaryOperator;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.aggregation.TableColumn;
 import java.util.Arrays;
@@ -76,7 +77,7 @@ final class MergedColumn {
     }
 
     /** A view of some cells, each with its table and its position there. It decodes a value at each read. */
-    GroupColumn view(int[] tables, int[] positions, Encoding encoding) {
+    GroupColumn view(IntUnaryOperator tables, IntUnaryOperator positions, Encoding encoding) {
         return new GroupColumn() {
             @Override
             public @Nullable Object get(int cell) {
@@ -85,7 +86,7 @@ final class MergedColumn {
 
             @Override
             public boolean isNull(int cell) {
-                return parts[tables[cell]].isNull(positions[cell]);
+                return parts[tables.applyAsInt(cell)].isNull(positions.applyAsInt(cell));
             }
 
             @Override
@@ -94,7 +95,7 @@ final class MergedColumn {
             }
 
             private long value(int cell) {
-                return parts[tables[cell]].value(positions[cell]);
+                return parts[tables.applyAsInt(cell)].value(positions.applyAsInt(cell));
             }
         };
     }

@@ -4,9 +4,11 @@ import com.google.protobuf.ByteString;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.aggregation.TableColumn;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.PriorityQueue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Numbers the distinct texts of several columns in ascending order. Those of each column are sorted, so it hashes none.
@@ -29,6 +31,10 @@ final class MergedTexts {
 
         int length;
         int position = -1;
+
+        /** Has the same current text, and is not in the queue itself. */
+        @Nullable
+        Input follower;
 
         Input(int id, TableColumn column) {
             this.id = id;
@@ -63,22 +69,35 @@ final class MergedTexts {
         memory.add((long) count * (Long.BYTES + Integer.BYTES), "groups");
         places = new long[count];
         inputs = new Input[columns.size()];
+        Arrays.setAll(inputs, i -> new Input(i, columns.get(i)));
         PriorityQueue<Input> heads = new PriorityQueue<>(Input::compare);
-        for (int i = 0; i < inputs.length; i++) {
-            inputs[i] = new Input(i, columns.get(i));
-            if (inputs[i].next()) {
-                heads.add(inputs[i]);
-            }
+        Arrays.stream(inputs).filter(Input::next).forEach(heads::add);
+        List<Input> least = new ArrayList<>();
+        for (int number = 0; !heads.isEmpty(); number++) {
+            least.clear();
+            do {
+                for (Input each = heads.remove(); each != null; each = each.follower) {
+                    each.numbers[each.position] = number;
+                    least.add(each);
+                }
+            } while (!heads.isEmpty() && least.getFirst().compare(heads.element()) == 0);
+            places[number] = (long) least.getFirst().id << 32 | least.getFirst().position;
+            advance(least, heads);
         }
-        int number = 0;
-        while (!heads.isEmpty()) {
-            Input least = heads.remove();
-            least.numbers[least.position] = number;
-            if (heads.isEmpty() || least.compare(heads.element()) != 0) {
-                places[number++] = (long) least.id << 32 | least.position;
-            }
-            if (least.next()) {
-                heads.add(least);
+    }
+
+    /** Inputs that had the same text mostly have the same next one. They then share one entry of the queue. */
+    private static void advance(List<Input> equal, PriorityQueue<Input> heads) {
+        Input last = null;
+        for (Input each : equal) {
+            each.follower = null;
+            if (each.next()) {
+                if (last != null && last.compare(each) == 0) {
+                    last.follower = each;
+                } else {
+                    heads.add(each);
+                }
+                last = each;
             }
         }
     }
