@@ -2,6 +2,7 @@ package io.diagon.sql.spill;
 
 import static io.diagon.sql.spill.SpillFile.BLOCK_BYTES;
 
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /** A sequence of variable-length numbers in blocks of the spill file. It is written, sealed and then read. */
@@ -39,6 +40,21 @@ final class BlockStream {
         } while (rest != 0);
     }
 
+    /** Writes the length and each character, because UTF-8 would lose a surrogate that has no partner. */
+    void writeText(String text) {
+        write(text.length());
+        int done = 0;
+        for (int end = Math.min(text.length(), BLOCK_BYTES - tailLength);
+                done < end && text.charAt(done) < 0x80;
+                done++) {
+            tail[tailLength + done] = (byte) text.charAt(done);
+        }
+        tailLength += done;
+        while (done < text.length()) {
+            write(text.charAt(done++));
+        }
+    }
+
     private void flush() {
         if (blockCount == blocks.length) {
             memory.add((long) Integer.BYTES * blockCount, LABEL);
@@ -71,6 +87,28 @@ final class BlockStream {
         Reader() {
             seal();
             memory.add(BLOCK_BYTES, LABEL);
+        }
+
+        String readText() {
+            int length = (int) read();
+            int start = (int) (position - (long) loaded * BLOCK_BYTES);
+            if (length <= BLOCK_BYTES - start && isAscii(start, start + length)) {
+                position += length;
+                return new String(bytes, start, length, StandardCharsets.ISO_8859_1);
+            }
+            char[] text = new char[length];
+            for (int i = 0; i < length; i++) {
+                text[i] = (char) read();
+            }
+            return new String(text);
+        }
+
+        private boolean isAscii(int from, int to) {
+            int all = 0;
+            for (int i = from; i < to; i++) {
+                all |= bytes[i];
+            }
+            return all >= 0;
         }
 
         long read() {

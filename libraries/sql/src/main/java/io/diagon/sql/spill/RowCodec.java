@@ -61,7 +61,7 @@ final class RowCodec {
         switch (value) {
             case null -> begin(Kind.NULL, out);
             case Long number -> begin(Kind.LONG, out).write(number);
-            case String text -> writeText(text, begin(Kind.TEXT, out));
+            case String text -> begin(Kind.TEXT, out).writeText(text);
             // The low bits of a round number are zeros.
             case Double number -> begin(Kind.DOUBLE, out).write(Long.reverseBytes(Double.doubleToLongBits(number)));
             case Object[] row -> writeRow(row, begin(Kind.ROW, out));
@@ -74,7 +74,7 @@ final class RowCodec {
             case Boolean flag -> begin(Kind.BOOLEAN, out).write(flag ? 1 : 0);
             case Integer number -> begin(Kind.INTEGER, out).write(number);
             case Float number -> begin(Kind.FLOAT, out).write(Float.floatToIntBits(number));
-            case BigInteger number -> writeText(number.toString(), begin(Kind.BIG_INTEGER, out));
+            case BigInteger number -> begin(Kind.BIG_INTEGER, out).writeText(number.toString());
             case List<?> several -> writeRow(several.toArray(), begin(Kind.LIST, out));
             case Map<?, ?> object -> {
                 writeRow(object.keySet().toArray(), begin(Kind.MAP, out));
@@ -88,7 +88,7 @@ final class RowCodec {
         return switch (KINDS[(int) in.read()]) {
             case NULL -> null;
             case LONG -> in.read();
-            case TEXT -> readText(in);
+            case TEXT -> in.readText();
             case DOUBLE -> Double.longBitsToDouble(Long.reverseBytes(in.read()));
             case ROW -> readRow(in);
             case TIMESTAMP -> LocalDate.ofEpochDay(in.read()).atTime(LocalTime.ofNanoOfDay(in.read()));
@@ -97,7 +97,7 @@ final class RowCodec {
             case BOOLEAN -> in.read() != 0;
             case INTEGER -> (int) in.read();
             case FLOAT -> Float.intBitsToFloat((int) in.read());
-            case BIG_INTEGER -> new BigInteger(readText(in));
+            case BIG_INTEGER -> new BigInteger(in.readText());
             case LIST -> Arrays.asList(readRow(in));
             case MAP -> {
                 Map<Object, @Nullable Object> object = new LinkedHashMap<>();
@@ -107,21 +107,5 @@ final class RowCodec {
                 yield object;
             }
         };
-    }
-
-    /** UTF-8 would lose a surrogate that has no partner. */
-    private static void writeText(String text, BlockStream out) {
-        out.write(text.length());
-        for (int i = 0; i < text.length(); i++) {
-            out.write(text.charAt(i));
-        }
-    }
-
-    private static String readText(BlockStream.Reader in) {
-        char[] text = new char[(int) in.read()];
-        for (int i = 0; i < text.length; i++) {
-            text[i] = (char) in.read();
-        }
-        return new String(text);
     }
 }

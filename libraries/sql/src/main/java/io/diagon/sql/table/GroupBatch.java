@@ -13,10 +13,10 @@ public final class GroupBatch {
     final GroupPage page;
 
     /** By row. */
-final int[] tables;
+    final int[] tables;
 
-/** By table: the position of a row there, minus the row. */
-private final int[] offsets;
+    /** By table: the position of a row there, minus the row. */
+    private final int[] offsets;
 
     private final int[] from;
     private final int[] to;
@@ -24,7 +24,7 @@ private final int[] offsets;
     private final int[] groups;
 
     /** By group: one of its rows. */
-private final int[] keyRows;
+    private final int[] keyRows;
 
     GroupBatch(GroupPage page, int[] from, int[] to, MemoryAccount memory) {
         this.page = page;
@@ -36,25 +36,30 @@ private final int[] keyRows;
         memory.add(rows * (areDistinct ? 2L : 4L) * Integer.BYTES, "groups");
         tables = new int[rows];
         offsets = new int[from.length];
-groups = new int[rows];
+        groups = new int[rows];
         for (int table = 0, row = 0; table < from.length; row += rowsOf(table++)) {
             Arrays.fill(tables, row, row + rowsOf(table), table);
             offsets[table] = from[table] - row;
         }
         if (areDistinct) {
             Arrays.setAll(groups, row -> row);
-keyRows = groups;
-return;}
+            keyRows = groups;
+            return;
+        }
         page.ranks.begin(groups);
         for (MergedColumn key : page.keys) {
             page.ranks.add(values -> read(key, values), nullsOf(key));
         }
         keyRows = new int[page.ranks.rank()];
-for (int row = 0; row < rows; row++) { keyRows[groups[row]] = row; }
-}
+        for (int row = 0; row < rows; row++) {
+            keyRows[groups[row]] = row;
+        }
+    }
 
-/** The position of a row in its table. */
-int position(int row) { return row + offsets[tables[row]]; }
+    /** The position of a row in its table. */
+    int position(int row) {
+        return row + offsets[tables[row]];
+    }
 
     private int rowsOf(int table) {
         return to[table] - from[table];

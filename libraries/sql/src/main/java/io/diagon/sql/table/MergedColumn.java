@@ -1,10 +1,10 @@
 package io.diagon.sql.table;
 
-import java.util.function.IntUnaryOperator;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.aggregation.TableColumn;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.IntUnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /** One column of the tables of all shards. Its longs are equal and ordered like their values, also for texts. */

@@ -88,28 +88,33 @@ final class RowRanks {
     /** Returns the number of distinct rows. Call it once, after the last column. */
     int rank() {
         if (count < ranks.length) {
-long words = Math.ceilDiv(1L << codeBits, Long.SIZE);
-count = words <= ranks.length ? rankByBits((int) words) : rankBySort();
-}
-return count;
-}
+            long words = Math.ceilDiv(1L << codeBits, Long.SIZE);
+            count = words <= ranks.length ? rankByBits((int) words) : rankBySort();
+        }
+        return count;
+    }
 
-/** Dense codes need no sort. In a set of bits, the rank of a code is the number of the bits before it. */
-private int rankByBits(int words) {
-long[] bits = spare;
-Arrays.fill(bits, 0, words, 0);
-for (int row = 0; row < ranks.length; row++) { bits[(int) (codes[row] >>> 6)] |= 1L << codes[row]; }
-int[] before = new int[words];
-int all = 0;
-for (int word = 0; word < words; word++) { before[word] = all; all += Long.bitCount(bits[word]); }
-for (int row = 0; row < ranks.length; row++) {
-int word = (int) (codes[row] >>> 6);
-ranks[row] = before[word] + Long.bitCount(bits[word] & ((1L << codes[row]) - 1));
-}
-return all;
-}
+    /** Dense codes need no sort. In a set of bits, the rank of a code is the number of the bits before it. */
+    private int rankByBits(int words) {
+        long[] bits = spare;
+        Arrays.fill(bits, 0, words, 0);
+        for (int row = 0; row < ranks.length; row++) {
+            bits[(int) (codes[row] >>> 6)] |= 1L << codes[row];
+        }
+        int[] before = new int[words];
+        int all = 0;
+        for (int word = 0; word < words; word++) {
+            before[word] = all;
+            all += Long.bitCount(bits[word]);
+        }
+        for (int row = 0; row < ranks.length; row++) {
+            int word = (int) (codes[row] >>> 6);
+            ranks[row] = before[word] + Long.bitCount(bits[word] & ((1L << codes[row]) - 1));
+        }
+        return all;
+    }
 
-private int rankBySort() {
+    private int rankBySort() {
         for (int row = 0; row < ranks.length; row++) {
             codes[row] = (codes[row] << rowBits) | row;
         }
