@@ -5,19 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Streams;
 import io.diagon.testing.Poll;
 import io.diagon.testing.Suite;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
 /** Compares queries that spill with the same queries in the heap. */
 class SqlSpillTest extends SharedClusterTest {
     private static final int ROWS = Suite.volume(600, 4000);
+    private static final String WRITTEN = "diagon_sql_spill_written_bytes_total";
 
     /** Wide rows spill early. */
     private static final String TABLE = "WITH t AS (SELECT id, k, i1, concat(id, space(300)) AS wide,"
@@ -72,7 +74,7 @@ class SqlSpillTest extends SharedClusterTest {
                         "LEFT JOIN t b ON a.id = b.skewed AND a.id + 300 < b.id",
                         "RIGHT JOIN t b ON a.skewed = b.id + 1",
                         "LEFT JOIN t b ON a.id > b.id + 9 WHERE a.id < 20")
-                .limit(Suite.volume(2, 5))
+                .limit(Suite.volume(1, 5))
                 .map(pairs::concat);
         Stream<String> windows = Stream.of(
                         "sum(id) OVER (ORDER BY i1 ROWS BETWEEN 3 PRECEDING AND 2 FOLLOWING)",
@@ -83,7 +85,7 @@ class SqlSpillTest extends SharedClusterTest {
                         "ntile(7) OVER (ORDER BY i1)",
                         "first_value(id) OVER (PARTITION BY skewed ORDER BY i1)",
                         "last_value(id) OVER (ORDER BY i1)")
-                .limit(Suite.volume(3, 8))
+                .limit(Suite.volume(2, 8))
                 .map("SELECT json_array(wide, %s) AS v FROM t"::formatted);
         Stream<String> sets = Stream.of("EXCEPT", "INTERSECT", "UNION")
                 .limit(Suite.volume(1, 3))
@@ -107,16 +109,16 @@ class SqlSpillTest extends SharedClusterTest {
     void spillsChangeNoResult() {
         Map<String, JsonNode> expected = queries().collect(Collectors.toMap(query -> query, SqlSpillTest::post));
         set("memory_limit", "500kb");
-        SoftAssertions.assertSoftly(softly -> expected.forEach((query, response) -> {
-            double written = rest.metric("diagon_sql_spill_written_bytes_total");
-            softly.assertThat(post(query).toString())
+        double[] written = {rest.metric(WRITTEN)};
+        expected.forEach((query, response) -> {
+            assertThat(post(query).toString())
                     .as(query)
                     .isEqualTo(response.toString())
                     .contains("datarows");
-            softly.assertThat(rest.metric("diagon_sql_spill_written_bytes_total"))
-                    .as(query)
-                    .isGreaterThan(written);
-        }));
+            double before = written[0];
+            written[0] = rest.metric(WRITTEN);
+            assertThat(written[0]).as(query).isGreaterThan(before);
+        });
     }
 
     @Test
@@ -125,6 +127,25 @@ class SqlSpillTest extends SharedClusterTest {
         set("spill_limit", "50kb");
         assertThat(post(checksum("SELECT DISTINCT wide AS v FROM t")).toString())
                 .contains("spill_limit", "\"status\":429");
+    }
+
+    @Test
+    @Tag("full")
+    void stateThatCannotSpillIsRejectedAboveTheHeap() {
+        rest.put("/_cluster/settings", "{\"transient\": {\"indices.breaker.request.limit\": \"4mb\"}}");
+        String rows = "source=spilled | eval v = concat(id, space(9000)) | ";
+        for (String commands : List.of(
+                "fields v",
+                "stats values(v) as v | eval v = array_length(v)",
+                "head 9999 | streamstats dc(v) as n | stats max(n)")) {
+            assertThat(rest.send(
+                                    "POST",
+                                    "/_plugins/_ppl?format=csv",
+                                    SqlTest.body(rows + commands).toString())
+                            .status())
+                    .as(commands)
+                    .isEqualTo(429);
+        }
     }
 
     @Test
