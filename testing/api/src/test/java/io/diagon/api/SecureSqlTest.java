@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatObject;
 
 import io.diagon.testing.Suite;
 import java.util.List;
+import java.util.function.Function;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -102,6 +103,34 @@ class SecureSqlTest extends SecureClusterTest {
                 .get("pit_id");
         assertThat(user.status("POST", path, "{\"size\": 0, \"pit\": {\"id\": " + pit + "}}"))
                 .isEqualTo(403);
+    }
+
+    @Test
+    void aMaskedKeywordHasOnlyItsHashesInFiltersAndJoins() {
+        ADMIN.ok("PUT", "/names", "{\"mappings\": {\"properties\": {\"k\": {\"type\": \"keyword\"}}}}");
+        ADMIN.ok("PUT", "/names/_doc/1?refresh", "{\"id\": 1, \"k\": \"Zoe\"}");
+        Client user =
+                user("names", ROLE.replace("whole", "names").replace("\"fls", "\"masked_fields\": [\"k\"], \"fls"));
+        String hash = user.ok("GET", "/names/_search", "").findValue("k").asString();
+        Function<String, String> count = rest -> query(user, SqlTest.body("SELECT count(*) FROM names a " + rest))
+                .at("/datarows/0/0")
+                .toString();
+        for (String guess : List.of(
+                "k = 'Zoe'",
+                "k LIKE 'Z%'",
+                "k BETWEEN 'Z' AND 'Zz'",
+                "upper(k) = 'ZOE'",
+                "length(k) = 3",
+                "if(k = 'Zoe', id, 0) = 1",
+                "match(k, 'Zoe')",
+                "k IS NULL")) {
+            assertThat(count.apply("WHERE " + guess)).as(guess).isEqualTo("0");
+        }
+        assertThat(count.apply("WHERE k = '" + hash + "'"))
+                .isEqualTo(user.ok("GET", "/names/_count?q=k:" + hash, "")
+                        .get("count")
+                        .toString());
+        assertThat(count.apply("JOIN names b ON a.k = b.k")).isEqualTo("1");
     }
 
     @Test

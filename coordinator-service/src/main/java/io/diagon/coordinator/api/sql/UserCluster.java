@@ -146,6 +146,11 @@ final class UserCluster implements Cluster, AutoCloseable {
     }
 
     @Override
+    public boolean mayMaskTexts(String expression, List<IndexMetadata> indices) {
+        return clusters.isRemote(expression) || indices.stream().anyMatch(access::masksFields);
+    }
+
+    @Override
     public Query parseQuery(String indices, Json query) {
         if (clusters.isRemote(indices)) {
             return remote.parseQuery(indices, query);

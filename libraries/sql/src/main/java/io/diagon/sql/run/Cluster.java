@@ -50,6 +50,9 @@ public interface Cluster {
     /** @param indices an index expression */
     List<IndexMetadata> resolve(String indices);
 
+    /** Whether the user may see hashes instead of some texts of these indices. No query finds such a hash. */
+    boolean mayMaskTexts(String expression, List<IndexMetadata> indices);
+
     Query parseQuery(String indices, Json query);
 
     /** A scroll has a point in time of its own. */

@@ -22,6 +22,7 @@ import io.diagon.sql.value.RelTypes;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -43,6 +44,7 @@ public final class IndexTable extends RelOptAbstractTable {
 
     private static final long MAX_PAGE_BYTES = 64 << 20;
     private static final long MIN_SHARD_BYTES = 64 << 10;
+    private static final int MASKED_LENGTH = 64;
 
     static final int MAX_CACHED_FIELDS = 20_000;
 
@@ -236,6 +238,12 @@ public final class IndexTable extends RelOptAbstractTable {
     /** False while a data node may have version 1.0, which neither sorts groups nor finds their first rows. */
     boolean isUpgraded() {
         return cluster.state().featureLevel() >= FeatureLevels.VERSION_1_1;
+    }
+
+    /** Whether one of the values may be the hash that the user sees for a masked text. */
+    boolean mayHaveMasked(Collection<Object> values) {
+        return values.stream().anyMatch(value -> value instanceof String text && text.length() == MASKED_LENGTH)
+                && cluster.mayMaskTexts(getName(), indices);
     }
 
     /** The limit of the tables in one response. */

@@ -50,7 +50,12 @@ public record Search(
 
     /** May leave out the rows whose field has none of these values. */
     Search narrowedTo(Field field, Collection<Object> values) {
-        return new Conditions(this).isOneOf(field, values).map(this::filtered).orElse(this);
+        return table.mayHaveMasked(values)
+                ? this
+                : new Conditions(this)
+                        .isOneOf(field, values)
+                        .map(this::filtered)
+                        .orElse(this);
     }
 
     Search filtered(Query query) {
