@@ -200,6 +200,19 @@ class SearchOptionsTest extends SharedClusterTest {
                 .isEqualTo(2);
     }
 
+    @Test
+    void anUnassignedShardLeavesAPartialAnswerIfAllOthersAreSkipped() {
+        String index = """
+            {"mappings": {"properties": {"at": {"type": "date"}}}, "settings": {"routing.allocation.enable": "%s"}}""";
+        rest.put("/day-1", index.formatted("all"));
+        rest.put("/day-1/_doc/1?refresh=true", "{\"at\": \"2016-01-01\"}");
+        rest.put("/day-2?wait_for_active_shards=0", index.formatted("none"));
+        String recent = "{\"query\": {\"range\": {\"at\": {\"gte\": \"2018-01-01\"}}}}";
+        assertThat(rest.post("/day-*/_search", recent).at("/_shards/successful").asInt())
+                .isOne();
+        rest.ok("DELETE", "/day-*", "");
+    }
+
     private static String shards(int skipped, int hits) {
         return "{\"_shards\":{\"total\":3,\"successful\":3,\"skipped\":" + skipped
                 + ",\"failed\":0},\"hits\":{\"total\":{\"value\":" + hits + "}}}";

@@ -47,7 +47,6 @@ final class TimeFilter {
     /** Returns the response of a shard with these ranges; null if no filter is on their fields. */
     @Nullable
     ByteString answer(IndexMapping mapping, List<TimeRange> ranges) {
-
         boolean overlaps = false;
         for (Query filter : search.getQuery().getBool().getFilterList()) {
             if (filter.hasMatchNone()) {

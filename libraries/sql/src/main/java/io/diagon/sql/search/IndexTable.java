@@ -44,6 +44,8 @@ public final class IndexTable extends RelOptAbstractTable {
 
     private static final long MAX_PAGE_BYTES = 64 << 20;
     private static final long MIN_SHARD_BYTES = 64 << 10;
+
+    /** A masked text is a hash of 256 bits in hexadecimal digits. */
     private static final int MASKED_LENGTH = 64;
 
     static final int MAX_CACHED_FIELDS = 20_000;

@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -52,8 +53,13 @@ final class CanMatchPhase {
                 .setBool(BoolQuery.newBuilder()
                         .addAllFilter(requiredRanges(search.getQuery()).toList()))
                 .build();
-        SearchPlan filter =
-                plan.withRequest(probe(ranges, search.getNowMillis()).build());
+        // Only the query waits for a failover.
+        Set<Integer> unassigned = plan.shards().stream()
+                .filter(shard -> shard.copies().isEmpty())
+                .map(PlannedShard::ordinal)
+                .collect(Collectors.toSet());
+        SearchPlan filter = plan.without(unassigned)
+                .withRequest(probe(ranges, search.getNowMillis()).build());
         // A node that does not answer must leave time for the search of the others.
         return queryPhase.start(filter, run.deadline().halved(), run.tracked()).then(results -> {
             Set<Integer> skipped = skippedShards(plan, results, !isPreFiltered);
@@ -134,8 +140,8 @@ final class CanMatchPhase {
     }
 
     /**
-     * Returns the ordinals of the shards without a match. One shard always stays, to return an empty result. It is not
-     * idle, if possible.
+     * Returns the ordinals of the shards without a match. One that has answered always stays, to return an empty
+     * result. It is not idle, if possible.
      *
      * @param keepsEachMapping one stays for each mapping, because errors and the formats of values depend on that
      */
@@ -144,7 +150,7 @@ final class CanMatchPhase {
                 .filter(CanMatchPhase::isEmpty)
                 .map(result -> result.shard().ordinal())
                 .collect(Collectors.toCollection(HashSet::new));
-        if (!keepsEachMapping && skipped.size() < plan.shards().size()) {
+        if (!keepsEachMapping && skipped.size() < results.shardResults().size()) {
             return skipped;
         }
         Map<String, Integer> mappings = new HashMap<>();
@@ -153,14 +159,18 @@ final class CanMatchPhase {
             IndexMetadata index = target.index();
             if (keepsEachMapping) {
                 mappings.put(
-                        index.getUuid(), index.getMapping().getPropertiesList().hashCode());
+                        index.getUuid(),
+                        Objects.hash(
+                                index.getMapping().getPropertiesList(),
+                                index.getMapping().getDerivedMap()));
             } else if (Uploads.isIdle(index, 0)) {
                 idle.add(index.getUuid());
             }
         }
         Comparator<PlannedShard> cost = Comparator.comparing((PlannedShard shard) -> skipped.contains(shard.ordinal()))
                 .thenComparing(shard -> idle.contains(shard.id().getIndexUuid()));
-        plan.shards().stream()
+        results.shardResults().stream()
+                .map(ShardQueryResult::shard)
                 .collect(Collectors.groupingBy(
                         shard -> mappings.getOrDefault(shard.id().getIndexUuid(), 0)))
                 .values()
