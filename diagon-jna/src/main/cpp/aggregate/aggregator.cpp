@@ -156,7 +156,7 @@ void SubAggregators::collect_window(const DocWindow& window) {
   bool listed = false;
   for (Aggregator* aggregator : collecting_) {
     if (aggregator->try_collect_window(window)) continue;
-    if (!listed) list_bits(window.words, window.word_count(), window.from, docs.data());
+    if (!listed) window.list(docs);
     listed = true;
     aggregator->collect({docs.data(), window.count}, nullptr);
   }
@@ -169,7 +169,7 @@ void SubAggregators::collect_bucket(const DocWindow& window, uint32_t bucket) {
   auto list = [&] {
     if (!docs.empty()) return;
     docs.resize(window.word_count() * 64);
-    docs.resize(list_bits(window.words, window.word_count(), window.from, docs.data()));
+    docs.resize(window.list(docs).size());
     buckets.assign(window.count, bucket);
   };
   if (doc_counts_ != nullptr) {

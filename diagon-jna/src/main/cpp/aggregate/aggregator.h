@@ -33,6 +33,10 @@ struct DocWindow {
     return from % 64 == 0 && size <= kBatch && count == count_bits(words, word_count()) &&
            (size % 64 == 0 || words[size / 64] >> size % 64 == 0);
   }
+  // Returns the documents in ascending order. `buffer` has room for 64 of them in each word.
+  std::span<const uint32_t> list(std::span<uint32_t> buffer) const noexcept {
+    return buffer.first(list_bits(words, word_count(), from, buffer.data()));
+  }
   // Calls f with the parts of kPackedBlock documents that have a match.
   template <typename F>
   void each_zone(F&& f) const {
@@ -49,7 +53,7 @@ struct DocWindow {
     each_zone([&](const DocWindow& zone) {
       if (try_zone(zone)) return;
       std::array<uint32_t, kPackedBlock> docs;
-      collect(std::span<const uint32_t>(docs.data(), list_bits(zone.words, zone.word_count(), zone.from, docs.data())));
+      collect(zone.list(docs));
     });
   }
 };

@@ -156,8 +156,7 @@ class CompositeAggregator final : public Aggregator {
     };
     deferred_.replay(begin, [&](const DocWindow& window) {
       std::array<uint32_t, kBatch> listed;
-      const std::span<const uint32_t> docs(listed.data(),
-                                           list_bits(window.words, window.word_count(), window.from, listed.data()));
+      const std::span<const uint32_t> docs = window.list(listed);
       matched.clear();
       buckets.clear();
       keys_.each_key(docs, greatest(), [&](size_t i, const uint64_t* key) {

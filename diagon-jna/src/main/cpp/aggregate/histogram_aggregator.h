@@ -313,7 +313,7 @@ class HistogramAggregator final : public StreamingAggregator {
       return false;
     each_run(window, collect_run, [this](const DocWindow& zone) {
       std::array<uint32_t, kPackedBlock> docs;
-      collect_single({docs.data(), list_bits(zone.words, zone.word_count(), zone.from, docs.data())}, nullptr);
+      collect_single(zone.list(docs), nullptr);
     });
     return true;
   }
@@ -343,7 +343,7 @@ class HistogramAggregator final : public StreamingAggregator {
       code_kernels().divide_64(codes.data(), window.words, window.size, divisor().narrow_division(above_first()),
                                slots.data());
     } else {
-      count({slots.data(), list_bits(window.words, window.word_count(), window.from, slots.data())});
+      count(window.list(slots));
       return window.count;
     }
     counts_.count(slots.data(), window.count, 0);

@@ -222,15 +222,14 @@ class TermsAggregator final : public StreamingAggregator {
             if (keys_.missing()) add(i, *keys_.missing());
           });
     };
-    deferred_->replay(
-        [this](size_t segment) { begin_segment(segment); },
-        [&](const DocWindow& window) {
-          if (column_ != nullptr && column_->is_dense() && window.count >= window.size / 16)
-            select_many(window);
-          else
-            select_any({listed.data(), list_bits(window.words, window.word_count(), window.from, listed.data())});
-          sub_aggregators_.collect(matched_, matched_buckets_.data());
-        });
+    deferred_->replay([this](size_t segment) { begin_segment(segment); },
+                      [&](const DocWindow& window) {
+                        if (column_ != nullptr && column_->is_dense() && window.count >= window.size / 16)
+                          select_many(window);
+                        else
+                          select_any(window.list(listed));
+                        sub_aggregators_.collect(matched_, matched_buckets_.data());
+                      });
   }
 
   // key_of(i, value) is empty if this value of docs[i] does not count.
