@@ -4,7 +4,9 @@
 #include <map>
 #include <numeric>
 #include <set>
+#include <sstream>
 
+#include "base/hash.h"
 #include "query/scorer.h"
 #include "search/search.h"
 #include "search/slices.h"
@@ -67,14 +69,18 @@ class TableTest : public testing::Test {
   }
 
   // by_documents: a query hides that all documents match, and passes them as lists.
-  static Rows rows_as_sent(const v1::TableAggregation& spec, bool by_documents = false) {
+  static v1::ShardTables tables_of(Shard& shard, const v1::TableAggregation& spec, bool by_documents = false) {
     v1::ShardSearchRequest request;
     *request.add_aggregations()->mutable_table() = spec;
     if (by_documents) request.set_terminate_after(UINT32_MAX);
     v1::ShardSearchResponse response;
-    response.ParseFromString(search(*(*shard_)->snapshot(), request.SerializeAsString(), 0, 0, nullptr));
+    response.ParseFromString(search(*shard.snapshot(), request.SerializeAsString(), 0, 0, nullptr));
+    return response.aggregations(0).table().shards(0);
+  }
+  static Rows rows_as_sent(const v1::TableAggregation& spec, bool by_documents = false) {
+    const v1::ShardTables shard = tables_of(**shard_, spec, by_documents);
     Rows rows;
-    for (const v1::Table& table : response.aggregations(0).table().shards(0).tables()) {
+    for (const v1::Table& table : shard.tables()) {
       for (uint32_t row = 0; row < table.rows(); ++row) {
         rows.emplace_back();
         for (const auto& column : table.columns()) rows.back().push_back(cell(column, row));
@@ -86,6 +92,36 @@ class TableTest : public testing::Test {
     Rows rows = rows_as_sent(spec, by_documents);
     std::ranges::sort(rows);
     return rows;
+  }
+
+  static uint32_t add_step(v1::TableAggregation& table, const char* field, v1::Step::Type type) {
+    v1::Step& step = *table.mutable_program()->add_steps();
+    step.set_op(v1::Step::FIELD);
+    step.set_type(type);
+    step.set_field(field);
+    return table.program().steps_size() - 1;
+  }
+  // They are too far apart for an array of all pairs.
+  static int64_t value_of_pair(int position) { return 10'000 + position * 1000; }
+  // A document with a row for each pair of `count` values of two fields. Without a first value, `number` is null.
+  static std::string pairs(std::optional<int> first, int second, int count) {
+    auto list = [count](int from) {
+      std::string json;
+      for (int i = 0; i < count; ++i) json += (i == 0 ? "[" : ",") + std::to_string(value_of_pair(from + i));
+      return json + "]";
+    };
+    return "{\"number\":" + (first ? list(*first) : "null") + ",\"when\":" + list(second) + "}";
+  }
+  static v1::TableAggregation counts_of_pairs() {
+    v1::TableAggregation table;
+    for (const char* field : {"number", "when"}) {
+      auto& key = *table.add_keys();
+      key.set_step(add_step(table, field, v1::Step::LONG));
+      key.set_each_value(true);
+    }
+    table.set_is_grouped(true);
+    table.add_measures();
+    return table;
   }
 
   static inline std::unique_ptr<fuzz::TemporaryShard> shard_;
@@ -175,6 +211,81 @@ TEST_F(TableTest, SortedGroupsHaveTheFirstRowsOfASortOfAllRows) {
         docs.insert(std::to_string(rows[docs.size()].second) + " ");
       ASSERT_EQ(found[i++].back(), std::accumulate(docs.begin(), docs.end(), std::string())) << round;
     }
+  }
+}
+
+TEST_F(TableTest, KeysThatBeginAsUniqueHaveTheCountsOfAMap) {
+  std::mt19937 random(test_seed());
+  fuzz::TemporaryShard shard(fuzz::every_field());
+  std::map<std::pair<std::optional<int64_t>, int64_t>, int64_t> expected;
+  auto source = [&](unsigned doc) {
+    if (doc > 4 && doc < kBatch + 4) return std::string("{}");
+    const int count = doc == 4 ? 140 : doc < 4 ? 3 : 30, from = random() % 130, second = doc == 4 ? 0 : random() % 130;
+    const auto first = doc % 7 == 0 ? std::nullopt : std::optional(doc == 4 ? 0 : from);
+    for (int i = 0; i < (first ? count * count : count); ++i) {
+      const auto number = first ? std::optional(value_of_pair(*first + i / count)) : std::nullopt;
+      ++expected[{number, value_of_pair(second + i % count)}];
+    }
+    return pairs(first, second, count);
+  };
+  // A helper takes the second segment. The first batch of the third one is the sample, and the next one is deferred.
+  for (auto [from, to] : {std::pair{0u, 2u}, {2, 4}, {4, kBatch + 14}}) shard.add(from, to, source);
+  shard.remove(5, kBatch + 4);
+  v1::TableAggregation spec = counts_of_pairs();
+  spec.set_is_sorted(true);
+  // One thread sorts the deferred rows, and a merge looks them up.
+  for (uint32_t threads : {1, 2}) {
+    use({threads, 2 * kBatch, std::chrono::nanoseconds(0)});
+    const v1::Table table = tables_of(*shard, spec).tables(0);
+    ASSERT_EQ(table.rows(), expected.size());
+    for (int64_t row = 0; const auto& [key, count] : expected) {
+      auto at = [&](int column) { return long_at(table.columns(column).values(), row); };
+      const auto first = long_at(table.columns(0).nulls(), row) != 0 ? std::nullopt : std::optional(at(0));
+      ASSERT_TRUE(first == key.first && at(1) == key.second && at(2) == count) << threads << " threads, row " << row;
+      ++row;
+    }
+  }
+}
+
+TEST_F(TableTest, TheTopOfMillionsOfRowsNeedsNoPartitions) {
+  if (test_volume(true, false)) GTEST_SKIP() << "only in the full suite";
+  // The keys are unique, or they only begin so, and have more rows than a shard defers.
+  for (const bool are_unique : {true, false}) {
+    fuzz::TemporaryShard shard(fuzz::every_field());
+    auto source = [&](int doc) { return are_unique ? pairs(0, doc * 200, 200) : pairs(0, 0, doc == 0 ? 140 : 400); };
+    for (auto [from, to] : {std::pair{0, 1}, {1, 99}, {99, 100}}) shard.add(from, to, source);
+    v1::TableAggregation spec = counts_of_pairs();
+    spec.set_max_bytes(1000);
+    spec.set_is_final(true);
+    spec.set_limit(1);
+    spec.set_top_measure(0);
+    for (uint32_t key : {0, 1}) spec.add_order()->set_key(key);
+    for (const bool has_sum : {false, true}) {
+      if (has_sum) {
+        spec.add_measures()->set_function(v1::TableAggregation::Measure::SUM);
+        spec.mutable_measures(1)->set_step(add_step(spec, "small", v1::Step::LONG));
+      }
+      const v1::ShardTables found = tables_of(*shard, spec);
+      ASSERT_EQ(found.tables_size(), 1) << are_unique << has_sum;
+      EXPECT_EQ(found.groups(), are_unique ? 4'000'000 : 160'000);
+      EXPECT_EQ(long_at(found.tables(0).columns(2).values(), 0), are_unique ? 1 : 100);
+    }
+  }
+}
+
+TEST_F(TableTest, FewOrAllTextsOfSeveralSegmentsHaveTheirOwnHashes) {
+  for (uint64_t to : {uint64_t{1} << 29, uint64_t{1} << 32}) {
+    v1::TableAggregation spec;
+    spec.set_is_grouped(true);
+    spec.mutable_partition()->set_to(to);
+    auto& measure = *spec.add_measures();
+    measure.set_function(measure.DISTINCT);
+    measure.set_step(add_step(spec, "tag", v1::Step::TEXT));
+    std::istringstream texts(rows_of(spec)[0][0]);
+    std::set<std::string> hashes;
+    for (std::string text; texts >> text;) hashes.insert(std::to_string(static_cast<int64_t>(murmur3_64(text))) + " ");
+    measure.set_as_hashes(true);
+    EXPECT_EQ(rows_of(spec)[0][0], std::accumulate(hashes.begin(), hashes.end(), std::string()));
   }
 }
 

@@ -117,7 +117,7 @@ class DistinctMeasure final : public Measure {
       ++pairs;
     });
     const bool as_hashes = output_ == DistinctOutput::kSortedHashes;
-    if (as_hashes && operand_.terms() != nullptr) replace_by_hashes(out.values, *operand_.terms());
+    if (as_hashes && operand_.terms() != nullptr) hash_texts(out.values);
     if (as_hashes || output_ == DistinctOutput::kSortedValues) sort_each_list(out, as_hashes);
     writer.write(std::move(out), as_hashes ? nullptr : operand_.terms(), table);
     if (has_frequencies()) writer.write(std::move(frequencies), nullptr, table);
@@ -125,6 +125,14 @@ class DistinctMeasure final : public Measure {
 
  private:
   bool has_frequencies() const noexcept { return output_ == DistinctOutput::kFrequencies; }
+
+  // The hashes of all terms stay in memory, so only a search that needs most of them asks for them.
+  void hash_texts(std::vector<int64_t>& ordinals) const {
+    if (ordinals.size() <= operand_.terms()->size() / 2) return replace_by_hashes(ordinals, *operand_.terms());
+    reserve_memory(context_, operand_.terms()->size() * sizeof(uint64_t));
+    const std::vector<uint64_t> hashes = operand_.all_hashes(context_.snapshot);
+    for (int64_t& each : ordinals) each = static_cast<int64_t>(hashes[each]);
+  }
 
   // frequencies = null: all are 1.
   void add_pairs(const uint32_t* groups, const int64_t* values, const int64_t* frequencies, size_t count) {

@@ -43,10 +43,10 @@ GroupTable::GroupTable(const std::vector<StepBounds>& columns, uint64_t lookups,
 
 void GroupTable::set_column(size_t column, const int64_t* values, const uint8_t* nulls, size_t rows) noexcept {
   for (size_t word = 0; column == 0 && word < words_; ++word) std::fill_n(batch_[word].begin(), rows, 0);
-  const auto [base, code, null] = columns_[column];
-  pack_codes(values, null.mask == 0 ? nullptr : nulls, base, code.mask, code.shift, rows, batch_[code.word].data());
-  uint64_t* __restrict words = batch_[null.word].data();
-  for (size_t i = 0; null.mask != 0 && i < rows; ++i) words[i] |= uint64_t{nulls[i]} << null.shift;
+  const auto [base, code, present] = columns_[column];
+  pack_codes(values, present.mask == 0 ? nullptr : nulls, base, code.mask, code.shift, rows, batch_[code.word].data());
+  uint64_t* __restrict words = batch_[present.word].data();
+  for (size_t i = 0; present.mask != 0 && i < rows; ++i) words[i] |= uint64_t{nulls[i] ^ 1u} << present.shift;
 }
 
 inline uint32_t GroupTable::add(size_t row) {
@@ -122,6 +122,40 @@ std::vector<uint32_t> GroupTable::merge(const GroupTable& other) {
   return numbers;
 }
 
+void GroupTable::defer(size_t rows) {
+  reserve_memory(context_, rows * sizeof(uint64_t));
+  deferred_.insert(deferred_.end(), batch_[0].begin(), batch_[0].begin() + rows);
+}
+
+size_t GroupTable::take_deferred() {
+  const size_t rows = std::min<size_t>(kProgramRows, deferred_.size());
+  std::copy_n(deferred_.end() - rows, rows, batch_[0].begin());
+  deferred_.resize(deferred_.size() - rows);
+  if (deferred_.empty()) deferred_.shrink_to_fit();
+  return rows;
+}
+
+std::vector<uint32_t> GroupTable::count_deferred(std::span<const int64_t> counts) {
+  reserve_memory(context_, (deferred_.size() + 2 * tuples_.size()) * sizeof(uint64_t));
+  const std::vector<uint64_t> known = std::exchange(tuples_, std::exchange(deferred_, {}));
+  tuples_.insert(tuples_.end(), known.begin(), known.end());
+  sort_codes(tuples_);
+  std::vector<uint32_t> all(tuples_.size());
+  uint32_t distinct = 0;
+  for (auto from = tuples_.begin(), to = from; from != tuples_.end(); from = to) {
+    while (++to != tuples_.end() && *to == *from) continue;
+    tuples_[distinct] = *from;
+    all[distinct++] = static_cast<uint32_t>(to - from);
+  }
+  size_ = distinct;
+  tuples_.resize(size_);
+  all.resize(size_);
+  for (size_t i = 0; i < counts.size(); ++i) {
+    if (counts[i] != 1) all[std::ranges::lower_bound(tuples_, known[i]) - tuples_.begin()] += counts[i] - 1;
+  }
+  return all;
+}
+
 TableColumn GroupTable::column(size_t position, std::span<const uint32_t> numbers) const {
   auto read = [&](const Bits bits, const uint64_t base) {
     constexpr size_t kAhead = 32;  // sorted tuples are far apart
@@ -136,24 +170,25 @@ TableColumn GroupTable::column(size_t position, std::span<const uint32_t> number
   const Layout& at = columns_[position];
   TableColumn out;
   out.values = read(at.code, at.base);
-  if (at.null.mask != 0) out.nulls = read(at.null, 0);
+  if (at.present.mask != 0) out.nulls = read(at.present, 0);
+  for (int64_t& each : out.nulls) each ^= 1;
   if (std::ranges::find(out.nulls, 1) == out.nulls.end()) out.nulls.clear();
   return out;
 }
 
 void GroupTable::sort(std::vector<uint32_t>& numbers) const {
+  if (words_ == 1 && std::ranges::is_sorted(numbers, {}, [this](uint32_t number) { return tuples_[number]; })) return;
   reserve_memory(context_, 2 * numbers.size() * sizeof(uint64_t));
   std::vector<uint64_t> entries(numbers.begin(), numbers.end());  // half a word of the tuple, and its number
   for (size_t word = 0; word < words_; ++word) {
-    uint64_t codes = 0, nulls = 0;
-    for (const auto& [base, code, null] : columns_) {
-      if (code.word == word) codes |= code.mask << code.shift;
-      if (null.word == word) nulls |= null.mask << null.shift;
+    uint64_t used = 0;
+    for (const auto& [base, code, present] : columns_) {
+      for (const Bits& bits : {code, present}) used |= bits.word == word ? bits.mask << bits.shift : 0;
     }
-    for (uint32_t shift = 0; shift < 64 && (codes | nulls) >> shift != 0; shift += 32) {
+    for (uint32_t shift = 0; shift < 64 && used >> shift != 0; shift += 32) {
       for (uint64_t& entry : entries) {
         const uint64_t number = entry & UINT32_MAX;
-        entry = (tuples_[number * words_ + word] ^ nulls) >> shift << 32 | number;
+        entry = tuples_[number * words_ + word] >> shift << 32 | number;
       }
       sort_by_upper_half(entries);
     }

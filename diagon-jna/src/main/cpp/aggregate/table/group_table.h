@@ -33,6 +33,20 @@ class GroupTable {
   void find_or_add(size_t rows, uint32_t* numbers);
   // Adds the tuples of a table with the same columns. Returns the number here for each of them.
   std::vector<uint32_t> merge(const GroupTable& other);
+
+  // A caller that only counts tuples may defer them, and have them sorted at the end. That costs a third of a hash
+  // table if most tuples are new, and several times as much if the table fits into the cache.
+  bool can_defer() const noexcept { return words_ == 1 && array_.empty(); }
+  size_t deferred() const noexcept { return deferred_.size(); }
+  void reserve_deferred(size_t most) { deferred_.reserve(most); }
+  // Keeps the batch without a lookup.
+  void defer(size_t rows);
+  // Moves some deferred tuples back into the batch, and returns their number.
+  size_t take_deferred();
+  // Adds the deferred tuples and renumbers all; no lookup may follow. Takes the count of each tuple so far, and returns
+  // the new counts.
+  std::vector<uint32_t> count_deferred(std::span<const int64_t> counts);
+
   // Sorts the numbers by their tuples, with nulls first.
   void sort(std::vector<uint32_t>& numbers) const;
   // One column of these tuples.
@@ -41,7 +55,7 @@ class GroupTable {
   std::optional<int64_t> value(uint32_t number, size_t column) const noexcept {
     const Layout& at = columns_[column];
     const uint64_t* tuple = &tuples_[size_t{number} * words_];
-    if (at.null.read(tuple) != 0) return std::nullopt;
+    if (at.present.read(tuple) != at.present.mask) return std::nullopt;
     return static_cast<int64_t>(at.base + at.code.read(tuple));
   }
 
@@ -53,7 +67,7 @@ class GroupTable {
   };
   struct Layout {
     uint64_t base;
-    Bits code, null;
+    Bits code, present;  // a column without nulls needs no bit for `present`
   };
 
   uint32_t add(size_t row);
@@ -64,7 +78,7 @@ class GroupTable {
   std::vector<Layout> columns_;
   uint32_t words_ = 1, size_ = 0;
   std::vector<std::array<uint64_t, kProgramRows>> batch_;  // by word
-  std::vector<uint64_t> tuples_;
+  std::vector<uint64_t> tuples_, deferred_;
   std::vector<uint32_t> array_;  // by tuple: its number + 1, or 0
   std::vector<uint64_t> slots_;  // the upper half of the hash, and the number + 1; or 0
 };

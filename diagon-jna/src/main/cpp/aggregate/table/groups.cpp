@@ -83,27 +83,52 @@ bool GroupsAggregator::is_expanded(size_t key) const {
   return spec_.keys(static_cast<int>(key)).each_value() && program_.is_multi_valued(keys_[key].step);
 }
 
-bool GroupsAggregator::is_full() const noexcept {
+uint64_t GroupsAggregator::state_bytes() const noexcept {
   const uint64_t of_groups = limits_only_values() ? 0 : table_.size() * table_.tuple_bytes() + measures_.bytes(false);
-  return spec_.max_bytes() != 0 && (skipped_ > 0 || std::max(of_groups, measures_.bytes(true)) > kMaxStateBytes);
+  return std::max(of_groups, measures_.bytes(true));
+}
+
+bool GroupsAggregator::is_full() const noexcept {
+  // Without a merge and a large response, the groups may take the room of these too.
+  const bool has_more_room = has_unique_keys_ && spec_.is_final() && spec_.limit() != 0 && !measures_.has_distinct();
+  return spec_.max_bytes() != 0 && (skipped_ > 0 || state_bytes() > kMaxStateBytes * (has_more_room ? 2 : 1));
 }
 
 void GroupsAggregator::estimate_groups(uint32_t doc) {
   constexpr uint64_t kMaxReservedBytes = 32'000'000;
   const Snapshot& shard = context_.snapshot;
   const size_t last = shard.segment_count() - 1;
-  const uint64_t rows =
+  const uint64_t matches =
       std::min(context_.max_matches,
                matches_ * (shard.base_of(last) + shard.segment(last).max_doc()) / (shard.base_of(segment_) + doc + 1));
+  const uint64_t rows = matches * added_rows_ / matches_;
   // As with birthdays, n draws of k keys have about n * n / 2k repetitions.
-  const uint64_t repetitions = matches_ - std::min<uint64_t>(matches_, table_.size());
-  has_unique_keys_ = std::min<uint64_t>(max_group_, matches_ * matches_ / (2 * repetitions + 1)) >= rows;
-  if (has_unique_keys_) table_.reserve(std::min(rows, kMaxReservedBytes / table_.tuple_bytes()));
+  const uint64_t repetitions = added_rows_ - std::min<uint64_t>(added_rows_, table_.size());
+  has_estimate_ = true;
+  has_unique_keys_ = std::min<uint64_t>(max_group_, added_rows_ * added_rows_ / (2 * repetitions + 1)) >= rows;
+  defers_rows_ = has_unique_keys_ && measures_.only_count() && table_.can_defer() && rows <= max_deferred_rows();
+  if (defers_rows_)
+    table_.reserve_deferred(rows + rows / 8);
+  else if (has_unique_keys_)
+    table_.reserve(std::min(rows, kMaxReservedBytes / table_.tuple_bytes()));
+}
+
+void GroupsAggregator::stop_deferring() {
+  defers_rows_ = false;
+  while (const size_t rows = table_.take_deferred()) {
+    if (is_full()) {
+      skipped_ += 1 + rows * matches_ / added_rows_;
+      continue;
+    }
+    find_groups(rows);
+    measures_.add({docs_.data(), rows}, groups_.data());  // a count reads no document
+  }
 }
 
 void GroupsAggregator::collect(std::span<const uint32_t> docs, const uint32_t*) {
   constexpr uint64_t kSampledRows = 16'384;
-  if (matches_ <= kSampledRows && matches_ + docs.size() > kSampledRows) estimate_groups(docs.front());
+  if (!has_estimate_ && added_rows_ >= kSampledRows && !first_groups_.is_active() && !docs.empty())
+    estimate_groups(docs.front());
   matches_ += docs.size();
   if (is_full()) return void(skipped_ += docs.size());
   for (size_t key = 0; key < keys_.size(); ++key) {
@@ -190,24 +215,36 @@ void GroupsAggregator::add_batch(std::span<const uint32_t> docs) {
     table_.set_column(key, keys_[key].of(own.values.data(), docs.size(), rows_[key].values.data()), own.nulls.data(),
                       docs.size());
   }
+  added_rows_ += docs.size();
+  if (defers_rows_) {
+    table_.defer(docs.size());
+    if (table_.deferred() > max_deferred_rows()) stop_deferring();
+    return;
+  }
   find_groups(docs.size());
   measures_.add(docs, groups_.data());
 }
 
 std::span<const uint32_t> GroupsAggregator::select_partition(std::span<const uint32_t> docs) {
-  const auto& partition = group_partition();
   std::array<uint64_t, kProgramRows> hashes{};
   for (size_t key = 0; key < keys_.size(); ++key) {
-    const StepValues& own = rows_[key] = key_values(key);
+    const StepValues& own = key_values(key);
     for (size_t i = 0; i < docs.size(); ++i)
       hashes[i] = hashes[i] * 31 + (own.nulls[i] != 0 ? 0 : keys_[key].hash(own.values[i]));
   }
+  const HashRange partition(group_partition());
+  std::array<uint32_t, kProgramRows> rows;
   size_t kept = 0;
-  for (size_t i = 0; i < docs.size(); ++i) {
-    for (StepValues& own : rows_) own.values[kept] = own.values[i], own.nulls[kept] = own.nulls[i];
-    docs_[kept] = docs[i];
-    kept += is_in_partition(hashes[i], partition);
+  for (uint32_t i = 0; i < docs.size(); ++i) {
+    rows[kept] = i;
+    kept += partition.contains(hashes[i]);
   }
+  for (size_t key = 0; key < keys_.size(); ++key) {
+    const StepValues& all = key_values(key);
+    StepValues& own = rows_[key];
+    for (size_t i = 0; i < kept; ++i) own.values[i] = all.values[rows[i]], own.nulls[i] = all.nulls[rows[i]];
+  }
+  for (size_t i = 0; i < kept; ++i) docs_[i] = docs[rows[i]];
   return {docs_.data(), kept};
 }
 
@@ -218,8 +255,11 @@ void GroupsAggregator::find_groups(size_t rows) {
 
 void GroupsAggregator::merge(Aggregator& aggregator, std::span<const uint32_t>) {
   auto& other = static_cast<GroupsAggregator&>(aggregator);
+  stop_deferring();
+  other.stop_deferring();
   matches_ += other.matches_;
-  skipped_ += is_full() ? std::max<uint64_t>(other.matches_, 1) : other.skipped_;
+  const bool lacks_room = spec_.max_bytes() != 0 && state_bytes() + other.state_bytes() > 2 * kMaxStateBytes;
+  skipped_ += is_full() || lacks_room ? std::max<uint64_t>(other.matches_, 1) : other.skipped_;
   if (skipped_ > 0) return;
   const std::vector<uint32_t> groups = table_.merge(other.table_);
   measures_.resize(table_.size());
@@ -254,6 +294,7 @@ void GroupsAggregator::ask_for_partitions(uint64_t bytes, v1::ShardTables& out) 
 
 void GroupsAggregator::result(uint32_t, v1::PartialAggregation& out) {
   v1::ShardTables& shard = *out.mutable_table()->add_shards();
+  if (std::exchange(defers_rows_, false)) measures_.set_rows(table_.count_deferred(measures_.counts(0)));
   const uint64_t parts = skipped_ == 0 ? 1 : 2 + skipped_ / (std::max(matches_, skipped_ + 1) - skipped_);
   shard.set_groups(std::min(table_.size() * parts, max_group_ + uint64_t{1}));
   if (skipped_ > 0) return ask_for_partitions(spec_.max_bytes() * parts, shard);

@@ -40,9 +40,17 @@ class GroupsAggregator final : public Aggregator {
     return measures_.has_distinct() && (spec_.has_partition() || !spec_.has_group_partition());
   }
   bool is_expanded(size_t key) const;
+  uint64_t state_bytes() const noexcept;
   bool is_full() const noexcept;
-  // Decides from the matches before this document whether most rows have a group of their own, and makes room if so.
+  // Decides from the rows before this document whether most rows have a group of their own, and prepares for that.
+  // Keys that repeat in a long cycle mislead it, which may cost time but never asks for a partition.
   void estimate_groups(uint32_t doc);
+  // Each may become a group, which has a tuple and its counts.
+  uint64_t max_deferred_rows() const noexcept {
+    return kMaxStateBytes / sizeof(uint64_t) / (1 + std::max(1, spec_.measures_size()));
+  }
+  // Looks up the deferred rows after all.
+  void stop_deferring();
   // Makes a row for each combination of the values of a document.
   void expand(std::span<const uint32_t> docs);
   // Returns the documents that are not behind the group by the first `keys` of the order. No key may be expanded.
@@ -79,7 +87,8 @@ class GroupsAggregator final : public Aggregator {
   Measures measures_;
   size_t segment_ = 0;
   uint64_t matches_ = 0, skipped_ = 0;  // documents that `collect` has got, and those after the state was full
-  bool has_unique_keys_ = false;
+  uint64_t added_rows_ = 0;             // by add_batch
+  bool has_estimate_ = false, has_unique_keys_ = false, defers_rows_ = false;
   // Of the current batch.
   std::vector<StepValues> rows_;  // by key
   std::array<uint32_t, kProgramRows> docs_, groups_;

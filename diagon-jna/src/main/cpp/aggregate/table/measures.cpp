@@ -86,13 +86,13 @@ void Measures::add(Entry& entry, std::span<const uint32_t> docs, const uint32_t*
 
 void Measures::flush(Entry& entry, size_t count, bool has_groups) {
   if (omits_values(entry)) {
+    const HashRange partition(spec_.partition());
     const std::string& bits = entry.spec.hash_filter();
     for (size_t i = 0, all = std::exchange(count, 0); i < all; ++i) {
       groups_[count] = groups_[i];
       values_[count] = values_[i];
       const uint64_t hash = entry.operand->hash(values_[i]);
-      count += is_in_partition(hash, spec_.partition()) &&
-               (bits.empty() || (bits[hash / 8 % bits.size()] >> hash % 8 & 1) != 0);
+      count += partition.contains(hash) & (bits.empty() || (bits[hash / 8 % bits.size()] >> hash % 8 & 1) != 0);
     }
   }
   if (entry.operand) entry.operand->of(values_.data(), count, values_.data());
@@ -105,6 +105,11 @@ void Measures::add_rows(std::span<const uint32_t> groups, const uint32_t* rows) 
     const std::span<int64_t> counts = entry.state->counts();
     for (size_t i = 0; i < groups.size(); ++i) counts[groups[i]] += rows[i];
   }
+}
+
+void Measures::set_rows(std::span<const uint32_t> by_group) {
+  resize(static_cast<uint32_t>(by_group.size()));
+  for (Entry& entry : entries_) std::ranges::copy(by_group, entry.state->counts().begin());
 }
 
 bool Measures::can_add_segment() const {

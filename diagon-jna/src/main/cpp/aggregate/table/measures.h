@@ -12,7 +12,7 @@ class Measures {
  public:
   Measures(const v1::TableAggregation& spec, Program& program, uint32_t max_group, const AggregationContext& context);
 
-  // Whether all measures count all rows. Then add_rows may replace add.
+  // Whether all measures count all rows. Then add_rows and set_rows may replace add.
   bool only_count() const noexcept { return only_count_; }
   // If so, a partition divides the distinct values instead of the groups.
   bool has_distinct() const noexcept { return has_distinct_; }
@@ -22,6 +22,7 @@ class Measures {
   // The documents are the batch of the program. groups = null: all are in group 0.
   void add(std::span<const uint32_t> docs, const uint32_t* groups);
   void add_rows(std::span<const uint32_t> groups, const uint32_t* rows);
+  void set_rows(std::span<const uint32_t> by_group);
   // Adds all documents of the segment to group 0, from the metadata of the columns.
   bool can_add_segment() const;
   void add_segment(uint32_t max_doc);

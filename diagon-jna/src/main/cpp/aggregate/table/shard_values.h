@@ -43,6 +43,19 @@ class ShardValues {
     return hashes_[value];
   }
 
+  // Of a text: the hash of each global ordinal. It reads no term if the segments have kept their hashes.
+  std::vector<uint64_t> all_hashes(const Snapshot& snapshot) const {
+    std::vector<uint64_t> all(ordinals_->size());
+    for (size_t segment = 0; segment < snapshot.segment_count(); ++segment) {
+      const Column* column = snapshot.segment(segment).column(program_.spec(step).field());
+      if (column == nullptr) continue;
+      const uint64_t* hashes = TermHashes::of(*column).by_ordinal();
+      const uint32_t* map = ordinals_->of_segment(segment);
+      for (uint32_t i = 0; i < column->terms.size(); ++i) all[map == nullptr ? i : map[i]] = hashes[i];
+    }
+    return all;
+  }
+
   const uint32_t step;
   StepBounds bounds;
 
@@ -59,8 +72,16 @@ inline bool omits_hashes(const v1::TableAggregation::Partition& partition) noexc
   return partition.from() > 0 || (partition.to() > 0 && partition.to() <= UINT32_MAX);
 }
 
-inline bool is_in_partition(uint64_t hash, const v1::TableAggregation::Partition& partition) noexcept {
-  return !omits_hashes(partition) || (hash >> 32 >= partition.from() && hash >> 32 < partition.to());
-}
+// The hashes of a partition. The test has no branch, because none could be predicted.
+class HashRange {
+ public:
+  explicit HashRange(const v1::TableAggregation::Partition& partition) noexcept
+      : from_(partition.from()), size_(omits_hashes(partition) ? partition.to() - from_ : UINT64_MAX) {}
+
+  bool contains(uint64_t hash) const noexcept { return (hash >> 32) - from_ < size_; }
+
+ private:
+  uint64_t from_, size_;
+};
 
 }  // namespace diagon

@@ -3,15 +3,21 @@
 #include <algorithm>
 #include <cstring>
 
+#include "base/also_avx2.h"
 #include "base/hash.h"
 
 namespace diagon {
 namespace {
 
-void write_longs(const std::vector<int64_t>& values, v1::Longs& out) {
-  if (values.empty()) return;
+DIAGON_ALSO_AVX2 std::pair<int64_t, int64_t> extremes_of_longs(std::span<const int64_t> values) noexcept {
   int64_t min = INT64_MAX, max = INT64_MIN;
   for (int64_t value : values) min = std::min(min, value), max = std::max(max, value);
+  return {min, max};
+}
+
+void write_longs(const std::vector<int64_t>& values, v1::Longs& out) {
+  if (values.empty()) return;
+  const auto [min, max] = extremes_of_longs(values);
   const auto base = static_cast<uint64_t>(min);
   const auto width = static_cast<uint32_t>(std::bit_width(static_cast<uint64_t>(max) - base) + 7) / 8;
   out.set_base(min);
@@ -92,7 +98,6 @@ void TableWriter::write(TableColumn column, const TermDictionary* terms, v1::Tab
   const bool is_packed = counts_packed_ && column.ends.empty();
   if (!is_packed && !admit(column.values.size())) return;
   if (!is_packed) bytes_ += column.values.size() * sizeof(int64_t);
-  reserve_memory(context_, column.values.size() * sizeof(int64_t));
   if (!column.nulls.empty()) {
     // A null takes the value of another row. So it widens no number, and adds no text of a hidden document.
     column.nulls.resize(column.values.size());
@@ -105,7 +110,9 @@ void TableWriter::write(TableColumn column, const TermDictionary* terms, v1::Tab
   if (terms != nullptr && !column.values.empty()) write_texts(column, *terms, out);
   write_longs(column.values, *out.mutable_values());
   if (!column.ends.empty()) write_longs(column.ends, *out.mutable_ends());
-  if (is_packed) bytes_ += out.values().data().size() + out.nulls().data().size() + out.text_count() * sizeof(int64_t);
+  const uint64_t packed = out.values().data().size() + out.nulls().data().size();
+  reserve_memory(context_, packed);
+  if (is_packed) bytes_ += packed + out.text_count() * sizeof(int64_t);
 }
 
 void TableWriter::write_texts(TableColumn& column, const TermDictionary& terms, v1::TableColumn& out) {
