@@ -76,7 +76,23 @@ class CrossClusterSearchTest extends SharedClusterTest {
         String query = "{\"query\": \"source=%s | " + commands + "\"}";
         assertThat(rest.post("/_plugins/_ppl", query.formatted("a,west:b")))
                 .isEqualTo(rest.post("/_plugins/_ppl", query.formatted("a,b")));
-        assertThat(rest.get("/_search/point_in_time/_all").get("pits")).isEmpty();
+        assertThat(rest.get("/a,b/_stats/search")
+                        .at("/_all/total/search/open_contexts")
+                        .asInt())
+                .isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"west:my_index", "my_index,west:my_index"})
+    void firstRowsComeFromTheirOwnClusterAndNeedNoPointInTime(String indices) throws Exception {
+        fill("my_index", 0, 5);
+        String limit = "{\"transient\": {\"search.max_open_pit_context\": %s}}";
+        rest.put("/_cluster/settings", limit.formatted(0));
+        String rows =
+                send("POST", "/_plugins/_ppl", "{\"query\": \"source=" + indices + " | dedup n | stats count()\"}");
+        rest.put("/_cluster/settings", limit.formatted("null"));
+
+        assertThat(rows).contains("[[5]]");
     }
 
     @Test

@@ -50,7 +50,7 @@ class CrossClusterSecurityTest extends SecureClusterTest {
         assertThat(ann.ok("POST", "/west:*/_search", "{\"aggs\": {\"t\": {\"top_hits\": {}}}}")
                         .findValues("_source"))
                 .hasToString("[{\"n\":2}, {\"n\":2}]");
-        assertThat(ann.ok("POST", "/_plugins/_ppl", "{\"query\": \"source=west:*\"}")
+        assertThat(ann.ok("POST", "/_plugins/_ppl", "{\"query\": \"source=west:* | dedup n | sort n\"}")
                         .get("datarows"))
                 .hasToString("[[2]]");
         assertThat(ann.ok("GET", "/west:*/_field_caps?fields=n,x,y", "")

@@ -38,7 +38,10 @@ class RemoteEndpoint implements RestEndpoint {
     }
 
     private RemoteResponse search(RestRequest request, RemoteRequest part) {
-        Action action = part.getStep() == RemoteRequest.Step.OPEN_POINT_IN_TIME ? Action.CREATE_PIT : Action.SEARCH;
+        // SQL sends a parsed body, and needs only the permission to search.
+        Action action = part.getStep() == RemoteRequest.Step.OPEN_POINT_IN_TIME && !part.hasBody()
+                ? Action.CREATE_PIT
+                : Action.SEARCH;
         return parts.answer(Caller.of(request.access().to(action), request.memory(), request.body()), part);
     }
 

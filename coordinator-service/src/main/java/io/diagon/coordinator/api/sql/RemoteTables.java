@@ -71,13 +71,14 @@ final class RemoteTables implements AutoCloseable {
         }
     }
 
-    void pin(String indices, Duration keepAlive) {
+    /** The parsed body asks for readers of a query, which are no point in time of the user. */
+    void pin(String indices) {
         pinned.computeIfAbsent(
                 indices,
                 _ -> searches.idOf(clusters.openPointInTime(
                         query,
                         request(indices)
-                                .setKeepAliveMillis(keepAlive.toMillis())
+                                .setBody(SearchBody.getDefaultInstance())
                                 .build())));
     }
 

@@ -224,7 +224,7 @@ final class UserCluster implements Cluster, AutoCloseable {
     @Override
     public void pin(String indices) {
         if (clusters.isRemote(indices)) {
-            remote.pin(indices, setting(ClusterSettings.DEFAULT_KEEP_ALIVE));
+            remote.pin(indices);
         } else if (!pinned.containsKey(indices)) {
             SearchRequest search = searches.prepare(
                     nextCaller(),

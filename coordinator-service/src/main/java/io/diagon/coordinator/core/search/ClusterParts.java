@@ -211,7 +211,9 @@ public final class ClusterParts {
     }
 
     private RemoteResponse.Builder openPointInTime(RemoteRequest request, SearchRequest search) {
-        PointsInTime.Opened opened = pointsInTime.open(search, request.getKeepAliveMillis(), contexts.newSalt());
+        PointsInTime.Opened opened = request.hasBody()
+                ? pointsInTime.openForRequest(search)
+                : pointsInTime.open(search, request.getKeepAliveMillis(), contexts.newSalt());
         RemoteResponse.Builder response = withContext(RemoteResponse.newBuilder(), opened.context());
         for (ShardFailure failure : opened.failures()) {
             response.addShardsBuilder()

@@ -80,6 +80,11 @@ public final class PointsInTime {
         return open(planner.plan(request, state.get()), keepAliveMillis, salt, false);
     }
 
+    /** For an export or a query that closes them. The limits of scrolls and points in time do not count them. */
+    Opened openForRequest(SearchRequest request) {
+        return open(planner.plan(request, state.get()), defaultKeepAliveMillis(), ByteString.EMPTY, true);
+    }
+
     Opened open(SearchPlan plan, long keepAliveMillis, ByteString salt, boolean endsWithRequest) {
         checkKeepAlive(keepAliveMillis, salt.isEmpty());
         ClusterState now = state.get();

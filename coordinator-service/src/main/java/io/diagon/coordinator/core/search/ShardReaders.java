@@ -1,6 +1,5 @@
 package io.diagon.coordinator.core.search;
 
-import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.search.model.SearchRequest;
 import io.diagon.coordinator.core.search.model.SearchResponse;
 import io.diagon.coordinator.core.search.phase.ReaderRenewal;
@@ -22,9 +21,7 @@ public final class ShardReaders {
         this.phases = phases;
         boolean endsWithRequest = search.body().getPitId().isEmpty();
         context = endsWithRequest
-                ? pointsInTime
-                        .open(phases.plan(search), pointsInTime.defaultKeepAliveMillis(), ByteString.EMPTY, true)
-                        .context()
+                ? pointsInTime.openForRequest(search).context()
                 : contexts.decode(search.body().getPitId(), SearchContexts.Kind.POINT_IN_TIME);
         ReaderRenewal.HeldReaders held = phases.renewal().hold();
         search.memory().onClose(held::close);

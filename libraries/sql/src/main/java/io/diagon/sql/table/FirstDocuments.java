@@ -24,11 +24,6 @@ public final class FirstDocuments {
 
     private static final Encoding LONGS = new Encoding(Type.LONG, Encoding.Form.PLAIN, 1);
 
-    /** The order of equal hits. */
-    private static final Comparator<ShardTables> SHARD_ORDER = Comparator.comparing(
-            ShardTables::getShard,
-            Comparator.comparingInt(DocListQuery.Shard::getNumber).thenComparing(DocListQuery.Shard::getIndex));
-
     private final List<RelFieldCollation> order;
     private final int limit;
     private final Execution execution;
@@ -46,7 +41,7 @@ public final class FirstDocuments {
 
     /** Returns at least one query. Together they match the documents, and each has higher numbers than the last. */
     public List<DocListQuery> merge(TableAggregation.Builder request, Cluster.Page page) {
-        List<ShardTables> shards = page.shards().stream().sorted(SHARD_ORDER).toList();
+        List<ShardTables> shards = page.shards(); // in the order of equal hits
         new GroupPage(shards, request, page.memory()).forEachBatch(batch -> {
             page.memory().add(2L * Long.BYTES * add(batch), "first rows");
             return true;

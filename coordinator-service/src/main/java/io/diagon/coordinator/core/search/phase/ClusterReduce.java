@@ -18,7 +18,9 @@ import io.diagon.dsl.EncodedFields;
 import io.diagon.dsl.RequestParts;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.PartialAggregation;
+import io.diagon.protocol.aggregation.TableAggregation.Measure;
 import io.diagon.protocol.common.ShardId;
+import io.diagon.protocol.query.DocListQuery;
 import io.diagon.protocol.remote.RemoteResponse;
 import io.diagon.protocol.script.Script;
 import io.diagon.protocol.search.ReadRestriction;
@@ -70,10 +72,14 @@ public final class ClusterReduce {
     /** Other searches do not tell the engine their cluster, so they keep its query cache and helper threads. */
     private static boolean showsIndexNames(SearchBody body) {
         return body.toByteString().toString(StandardCharsets.ISO_8859_1).contains("_index")
-                || RequestParts.anyMatch(
-                        body,
-                        part -> (part instanceof Aggregation aggregation && aggregation.hasTopHits())
-                                || (part instanceof Script script && script.hasId()));
+                || RequestParts.anyMatch(body, part -> switch (part) {
+                    case Aggregation aggregation -> aggregation.hasTopHits();
+                    case Script script -> script.hasId();
+                    // These two name shards, and two clusters may have an index of the same name.
+                    case Measure measure -> measure.getFunction() == Measure.Function.FIRST;
+                    case DocListQuery _ -> true;
+                    default -> false;
+                });
     }
 
     private ShardSearchRequest inCluster(ShardSearchRequest shard) {
