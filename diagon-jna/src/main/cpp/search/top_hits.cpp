@@ -34,7 +34,11 @@ class TopHitsAggregator final : public Aggregator {
   void result(uint32_t owner, v1::PartialAggregation& out) override {
     v1::FetchedHits hits;
     collector_.result(owner, 0, hits);
-    for (auto& document : *hits.mutable_documents()) document.set_index_name(context_.snapshot.name().index);
+    const ShardName& shard = context_.snapshot.name();
+    for (auto& document : *hits.mutable_documents()) {
+      document.set_index_name(shard.index);
+      hits.mutable_top_hits()->add_docs(static_cast<uint32_t>(shard.number));
+    }
     out.set_top_hits(hits.SerializeAsString());
   }
 
