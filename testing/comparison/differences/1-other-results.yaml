@@ -120,7 +120,7 @@ differences:
   order-of-equal-top-hits:
     case: The order of equal hits of several shards in `top_hits` within buckets
     opensearch: any order
-    diagon: by shard, unless the results of many shards merge in steps
+    diagon: by shard
     why: chance
     index:
       settings: {"number_of_shards": 3}

@@ -73,6 +73,14 @@ class ManyShardHitsTest extends SharedClusterTest {
     }
 
     @Test
+    void equalTopHitsHaveTheOrderOfEqualHits() throws Exception {
+        JsonNode response = json("POST", "/hits-*/_search?batched_reduce_size=2", """
+                {"size": 50, "query": {"range": {"id": {"lt": 20}}}, "aggs": {"a": {
+                   "histogram": {"field": "id", "interval": 20}, "aggs": {"b": {"top_hits": {"size": 50}}}}}}""");
+        assertThat(response.at("/aggregations/a/buckets/0/b/hits")).isEqualTo(response.get("hits"));
+    }
+
+    @Test
     void onlyTheShardsOfThePageFetch() {
         rest.search("hits-*", "{\"size\": 11, \"sort\": \"_index\", \"stats\": [\"page\"]}");
         assertThat(rest.get("/hits-*/_stats/search?groups=page")

@@ -27,11 +27,11 @@ import org.jspecify.annotations.Nullable;
  * in the response. Without any partial result it returns the result of an empty index.
  */
 public final class AggregationReducer {
-    /**
-     * The heap of a result for which no shard has sent anything. All others are about as large as their parts, which
-     * are paid for.
-     */
-    private static final int EMPTY_RESULT_BYTES = 160;
+    /** The messages of one result, without the lists that grow with its bytes. {@link PartialReduce} pays for those. */
+    private static final int RESULT_BYTES = 160;
+
+    /** The objects of a bucket and its key during a merge. */
+    private static final int BUCKET_BYTES = 256;
 
     private static final Scripts INLINE_SCRIPTS = new Scripts(_ -> ClusterState.UNKNOWN);
 
@@ -45,17 +45,21 @@ public final class AggregationReducer {
     private final Map<ByteString, ValueFormat> decodedFormats = new HashMap<>();
     private final IdentityHashMap<Aggregation, HistogramMerger> histograms = new IdentityHashMap<>();
     private final boolean finishes;
+    private final boolean finishesMetrics;
     private long buckets;
+    private int heldBuckets;
 
     /**
      * @param maxBuckets how many buckets may be merged, with those that {@code min_doc_count} removes then
      *     ({@code search.max_buckets})
      */
     public AggregationReducer(int maxBuckets, MemoryAccount memory, Scripts scripts) {
-        this(maxBuckets, memory, scripts, true);
+        this(maxBuckets, memory, scripts, true, true);
     }
 
-    private AggregationReducer(int maxBuckets, MemoryAccount memory, Scripts scripts, boolean finishes) {
+    private AggregationReducer(
+            int maxBuckets, MemoryAccount memory, Scripts scripts, boolean finishes, boolean finishesMetrics) {
+        this.finishesMetrics = finishesMetrics;
         this.finishes = finishes;
         this.scripts = scripts;
         this.memory = memory.inSteps();
@@ -67,9 +71,13 @@ public final class AggregationReducer {
         this(maxBuckets, memory, INLINE_SCRIPTS);
     }
 
-    /** For results that are merged again. It runs no scripts, and neither sorts, adds nor drops buckets. */
-    static AggregationReducer unfinished(MemoryAccount memory) {
-        return new AggregationReducer(Integer.MAX_VALUE, memory, INLINE_SCRIPTS, false);
+    /**
+     * For results that are merged again. It runs no scripts, and neither sorts, adds nor drops buckets.
+     *
+     * @param finishesMetrics whether metrics become as small as those of one shard, at a cost in precision
+     */
+    static AggregationReducer unfinished(MemoryAccount memory, boolean finishesMetrics) {
+        return new AggregationReducer(Integer.MAX_VALUE, memory, INLINE_SCRIPTS, false, finishesMetrics);
     }
 
     /** Whether this is the last reduce. */
@@ -97,6 +105,7 @@ public final class AggregationReducer {
     }
 
     private PartialAggregation merge(Aggregation aggregation, List<EncodedPartial> partials) {
+        addResults(1);
         // An automatic histogram chooses its buckets by those of all shards.
         if (!finishes && (partials.size() == 1 || aggregation.hasAutoHistogram())) {
             PartialAggregation.Builder unchanged = PartialAggregation.newBuilder();
@@ -107,10 +116,8 @@ public final class AggregationReducer {
         if (partials.size() == 1 && !partials.getFirst().isUnfinished() && (metric != null || aggregation.hasTable())) {
             return partials.getFirst().decode();
         }
-        if (partials.isEmpty()) {
-            addResults(1);
-        }
-        PartialAggregation.Builder merged = PartialAggregation.newBuilder().setIsUnfinished(!finishes);
+        boolean isFinished = metric == null ? finishes : finishesMetrics;
+        PartialAggregation.Builder merged = PartialAggregation.newBuilder().setIsUnfinished(!isFinished);
         ValueFormat format = partials.isEmpty() ? formats.get(aggregation) : format(aggregation, partials);
         if (format != null) {
             formats.putIfAbsent(aggregation, format);
@@ -210,9 +217,17 @@ public final class AggregationReducer {
         return scripts;
     }
 
-    /** Pays for results that no shard has sent. Throws CIRCUIT_BREAKING. */
+    /** Pays for the buckets of the largest merge, with those that it drops. Throws CIRCUIT_BREAKING. */
+    void holdBuckets(int count) {
+        if (count > heldBuckets) {
+            memory.add((long) (count - heldBuckets) * BUCKET_BYTES, "<reduce_aggs>");
+            heldBuckets = count;
+        }
+    }
+
+    /** Pays for the messages of results. Throws CIRCUIT_BREAKING. */
     public void addResults(long count) {
-        memory.add(count * EMPTY_RESULT_BYTES, "<reduce_aggs>");
+        memory.add(count * RESULT_BYTES, "<reduce_aggs>");
     }
 
     /** Throws TOO_MANY_BUCKETS if the response would have more than the maximum. */

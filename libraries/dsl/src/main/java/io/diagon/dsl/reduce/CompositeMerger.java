@@ -31,6 +31,7 @@ final class CompositeMerger {
                 reader.read(bucket);
                 byKey.computeIfAbsent(reader.key, Bucket::new).add(reader.docCount, reader.subAggregations);
             }
+            reducer.holdBuckets(byKey.size() * (1 + request.getSourcesCount()));
             mergeFormats(shard, merged);
         }
         List<Bucket> page = Ordering.from(Comparator.comparing((Bucket bucket) -> bucket.sortKey, order(request)))

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /** A bucket during the merge. */
 class MergedBucket {
-    /** The encoded sub-aggregations of the bucket, shard by shard. */
-    private final List<ByteString> shards = new ArrayList<>();
+    /** The encoded sub-aggregations of the bucket, shard by shard. Most of many terms come from few shards. */
+    private final List<ByteString> shards = new ArrayList<>(2);
     /** By order of the request: the value of its sub-aggregation. Null before the first comparison by one. */
     private double @Nullable [] orderValues;
 

@@ -12,18 +12,24 @@ import java.util.stream.Collectors;
 
 /**
  * Collects the encoded aggregations of some shards, and merges them into an unfinished result, for a later reduce with
- * the other shards. The response is that of one reduce, but for the rounding of sums, for t-digests of many shards
- * and for equal top hits. Not thread-safe.
+ * the other shards. The response is that of one reduce, but for the rounding of sums and for t-digests of many shards.
+ * Not thread-safe.
  */
 public final class PartialReduce {
-    /** A merge takes about this many times the memory of its encoded input. */
-    private static final int HEAP_FACTOR = 8;
+    /**
+     * A merge holds its input, slices of it, and its result as messages and as bytes. The reducer pays for the objects
+     * of the buckets, which do not grow with their bytes.
+     */
+    private static final int HEAP_FACTOR = 4;
     /** The columns of SQL stay bytes, which are copied once. */
     private static final int TABLE_FACTOR = 2;
     /** Results merge on their own once they have this size together, and are at least {@link #MIN_BATCH}. */
     private static final int BATCH_BYTES = 4 << 20;
 
     private static final int MIN_BATCH = 8;
+
+    /** A larger merge compresses t-digests as a shard does. Otherwise those of many buckets grow with the shards. */
+    private static final int MAX_PRECISE_BYTES = 2 * BATCH_BYTES;
 
     private record Result(int ordinal, List<ByteString> aggregations) {}
 
@@ -33,11 +39,14 @@ public final class PartialReduce {
     private final boolean paysEarly;
     private final List<Result> results = new ArrayList<>();
     private long heldBytes;
+    /** The heap of the next or the running merge. */
+    private long neededBytes;
+
     private long paidBytes;
     /** The size of the last merged result. The next merge waits for twice as much, so the work stays linear. */
     private long mergedBytes;
 
-    /** @param memory pays for the largest merge, which includes the last reduce */
+    /** @param memory pays for the largest merge, and for the input of the last reduce */
     public PartialReduce(List<Aggregation> aggregations, MemoryAccount memory) {
         this.aggregations = aggregations;
         this.memory = memory.inSteps();
@@ -49,30 +58,19 @@ public final class PartialReduce {
     public static boolean paysEarly(List<Aggregation> aggregations) {
         return !aggregations.isEmpty()
                 && !aggregations.stream().allMatch(each -> each.hasTable() || each.hasAutoHistogram())
-                && !dependsOnShardOrder(aggregations, false);
+                && !hasScriptedMetric(aggregations);
     }
 
-    /**
-     * Equal hits, and the states of scripts, are in the order of their shards. A merged result has lost it. As in
-     * OpenSearch, that does not hold for the hits of terms and histograms, which are too many to wait for all shards.
-     */
-    private static boolean dependsOnShardOrder(List<Aggregation> aggregations, boolean inManyBuckets) {
+    /** Its reduce script sees the state of each shard, in the order of the shards. */
+    public static boolean hasScriptedMetric(List<Aggregation> aggregations) {
         return aggregations.stream()
-                .anyMatch(each -> (each.hasTopHits() && !inManyBuckets)
-                        || each.hasScriptedMetric()
-                        || dependsOnShardOrder(
-                                each.getSubAggregationsList(),
-                                inManyBuckets
-                                        || each.hasTerms()
-                                        || each.hasComposite()
-                                        || each.hasHistogram()
-                                        || each.hasDateHistogram()));
+                .anyMatch(each -> each.hasScriptedMetric() || hasScriptedMetric(each.getSubAggregationsList()));
     }
 
     /**
      * Adds the results of a shard, or an unfinished result. Throws CIRCUIT_BREAKING.
      *
-     * @param ordinal of the shard; it orders equal hits
+     * @param ordinal of the shard; it orders the results
      * @param partials in the order of the request
      */
     public void add(int ordinal, List<ByteString> partials) {
@@ -82,23 +80,30 @@ public final class PartialReduce {
         results.add(new Result(ordinal, partials));
         for (ByteString partial : partials) {
             heldBytes += partial.size();
+            reserve((hasTable ? TABLE_FACTOR : HEAP_FACTOR) * (long) partial.size(), "<reduce_aggs>");
         }
-        if (heldBytes > paidBytes) {
-            memory.add((hasTable ? TABLE_FACTOR : HEAP_FACTOR) * (heldBytes - paidBytes), "<reduce_aggs>");
-            paidBytes = heldBytes;
+    }
+
+    /** A merge uses the memory of the earlier ones again. */
+    private void reserve(long bytes, String label) {
+        neededBytes += bytes;
+        if (neededBytes > paidBytes) {
+            memory.add(neededBytes - paidBytes, label);
+            paidBytes = neededBytes;
         }
     }
 
     /** Replaces all results by their unfinished result, and returns it. It is empty if there is none. */
     public List<ByteString> merge() {
         if (results.size() > 1) {
-            List<ByteString> merged =
-                    AggregationReducer.unfinished(memory).reduce(aggregations, partials(), (_, _) -> {}).stream()
-                            .map(PartialAggregation::toByteString)
-                            .toList();
+            AggregationReducer reducer = AggregationReducer.unfinished(this::reserve, heldBytes > MAX_PRECISE_BYTES);
+            List<ByteString> merged = reducer.reduce(aggregations, partials(), (_, _) -> {}).stream()
+                    .map(PartialAggregation::toByteString)
+                    .toList();
             int first = results.getFirst().ordinal;
             results.clear();
             heldBytes = 0;
+            neededBytes = 0;
             add(first, merged);
             mergedBytes = heldBytes;
         }

@@ -62,6 +62,7 @@ final class TermsMerger {
             merged.addAllFrequentHashes(frequent);
         }
         reducer.addBuckets(buckets.size());
+        reducer.addResults(buckets.size());
         for (Bucket bucket : buckets) {
             if (bucket.subAggregations.isEmpty()) {
                 bucket.mergeSubAggregations(aggregation, reducer);
@@ -80,6 +81,7 @@ final class TermsMerger {
             reader.read(bucket);
             byKey.computeIfAbsent(hasDecimals ? reader.key.asDecimal() : reader.key, Bucket::new)
                     .add(reader, error);
+            reducer.holdBuckets(byKey.size());
         }
         merged.setSumOtherDocCount(merged.getSumOtherDocCount() + shard.getSumOtherDocCount())
                 .setDocCount(merged.getDocCount() + shard.getDocCount())

@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Over 400 lines, because the tests share the results of shards that they build. */
@@ -261,12 +262,43 @@ class AggregationReducerTest {
     }
 
     @Test
-    void onlyTheTopHitsOfManyBucketsMergeEarly() {
-        Aggregation hits = Aggregation.newBuilder().setTopHits(ByteString.EMPTY).build();
-        assertThat(PartialReduce.paysEarly(List.of(terms(1), hits))).isFalse();
-        assertThat(PartialReduce.paysEarly(
-                        List.of(terms(1).toBuilder().addSubAggregations(hits).build())))
-                .isTrue();
+    @Tag("full")
+    void theDigestsOfManyBucketsMergeWithinBoundedMemory() {
+        Aggregation.Builder request = terms(1).toBuilder();
+        request.addSubAggregationsBuilder().getPercentilesBuilder().setCompression(200);
+        PartialReduce reduce = new PartialReduce(List.of(request.build()), MemoryAccount.upTo(64 << 20));
+        double[] values = new Random(1).doubles(3000).toArray();
+        for (int node = 0; node < 100; node++) {
+            PartialAggregation.Builder digest = PartialAggregation.newBuilder();
+            Arrays.stream(values, node * 30, node * 30 + 30)
+                    .sorted()
+                    .forEach(value -> digest.getPercentilesBuilder()
+                            .setMax(1)
+                            .addMeans(value)
+                            .addWeights(1));
+            PartialAggregation.Builder result = PartialAggregation.newBuilder();
+            for (int key = 0; key < 500; key++) {
+                result.getTermsBuilder()
+                        .addBucketsBuilder()
+                        .setLongKey(key)
+                        .setDocCount(30)
+                        .addSubAggregations(digest);
+            }
+            reduce.add(node, List.of(result.build().toByteString()));
+        }
+        PercentilesPartial merged =
+                decode(reduce).getTerms().getBuckets(0).getSubAggregations(0).getPercentiles();
+        for (double q : QUANTILES) {
+            assertThat(rank(merged, q, values)).isCloseTo(q, within(0.003));
+        }
+    }
+
+    @Test
+    void droppedTermsCostMemory() {
+        PartialAggregation.Builder shard = PartialAggregation.newBuilder();
+        IntStream.range(0, 100_000)
+                .forEach(key -> shard.getTermsBuilder().addBucketsBuilder().setLongKey(key));
+        assertThatThrownBy(() -> merge(terms(1), List.of(shard.build()))).hasMessageContaining("<reduce_aggs>");
     }
 
     @Test

@@ -11,6 +11,8 @@ import org.jspecify.annotations.Nullable;
  * arrive until the heap is full.
  */
 final class WaitingResponse {
+    private static final String LABEL = "<shard_responses>";
+
     private final @Nullable RequestMemory request;
     private volatile @Nullable RequestMemory held;
     private volatile @Nullable SearchException refusal;
@@ -28,7 +30,7 @@ final class WaitingResponse {
         RequestMemory part = request.part();
         held = part;
         try {
-            part.add(2L * response.getSerializedSize(), "<shard_responses>"); // decoding makes a copy
+            part.add(response.getSerializedSize(), LABEL);
             return response;
         } catch (SearchException full) {
             refusal = full;
@@ -38,10 +40,13 @@ final class WaitingResponse {
 
     /** @throws SearchException CIRCUIT_BREAKING if the response did not fit */
     void decode(Runnable decoder) {
-        try (var _ = held) {
+        try (RequestMemory part = held) {
             SearchException full = refusal;
             if (full != null) {
                 throw full;
+            }
+            if (part != null) {
+                part.add(part.bytes(), LABEL); // decoding makes a copy
             }
             decoder.run();
         }

@@ -32,6 +32,21 @@ public final class TopHitsMetric {
         float score() {
             return shard.getTopHits().getScores(position);
         }
+
+        /** A node of version 1.0 sends none. */
+        boolean hasShardNumber() {
+            return shard.getTopHits().getDocsCount() > 0;
+        }
+
+        int shardNumber() {
+            return shard.getTopHits().getDocs(position);
+        }
+
+        /** Without the name of its cluster. */
+        String index() {
+            String name = shard.getDocuments(position).getIndexName();
+            return name.substring(name.indexOf(':') + 1);
+        }
     }
 
     private TopHitsMetric() {}
@@ -82,11 +97,17 @@ public final class TopHitsMetric {
                 all.add(new Hit(shard, i));
             }
         }
-        all.sort(order(request.getSortList())); // stable: equal hits stay in the order of the shards
+        // Equal hits are in the order of their shards, also if these merge in steps. The sort is stable.
+        boolean knowsShards = all.stream().allMatch(Hit::hasShardNumber);
+        Comparator<Hit> order = order(request.getSortList());
+        all.sort(knowsShards ? order.thenComparingInt(Hit::shardNumber).thenComparing(Hit::index) : order);
         FetchedHits.Builder merged = FetchedHits.newBuilder();
         for (Hit hit : all.subList(0, Math.min(all.size(), request.getFrom() + request.getSize()))) {
             TopHits found = hit.shard().getTopHits();
             merged.addDocuments(hit.shard().getDocuments(hit.position()));
+            if (knowsShards) {
+                top.addDocs(hit.shardNumber());
+            }
             if (found.getScoresCount() > 0) {
                 top.addScores(hit.score());
             }
