@@ -179,6 +179,9 @@ class SearchOptionsTest extends SharedClusterTest {
         assertThat(send("POST", search, recent)).isEqualTo(shards(2, 1));
         String plain = search.replace("pre_filter_shard_size=1&", "");
         assertThat(send("POST", plain, recent)).isEqualTo(shards(0, 1));
+        assertThat(send("POST", search, """
+                {"query": {"function_score": {"query": {"bool": {"should": {"range": {"at": {"gte": "2018-01-01"}}}}}}}}
+                """)).isEqualTo(shards(2, 1));
         assertThat(send("POST", plain + "&sort=at", recent)).isEqualTo(shards(2, 1));
         assertThat(send("POST", plain, """
                 {"query": {"range": {"at": {"gte": "2018-01-01"}}}, "aggs": {"a": {"terms": {"field": "at"},

@@ -67,6 +67,11 @@ final class BatchedReduce {
         return result.aggregations().isEmpty() ? result : result.withoutAggregations();
     }
 
+    /** Takes the aggregations of other shards. */
+    void addAll(BatchedReduce other) {
+        other.finish().unfinished().forEach(this::add);
+    }
+
     private void add(int ordinal, List<ByteString> partials) {
         if (partials.isEmpty()) {
             return;

@@ -9,6 +9,8 @@ import io.diagon.coordinator.core.search.fanout.PlannedShard;
 import io.diagon.coordinator.core.search.model.SearchPlan;
 import io.diagon.coordinator.core.search.model.SearchRequest;
 import io.diagon.coordinator.core.search.model.ShardQueryResult;
+import io.diagon.coordinator.core.search.phase.SearchRun.Queried;
+import io.diagon.dsl.reduce.PartialReduce;
 import io.diagon.dsl.reduce.TermsKind;
 import io.diagon.index.FieldTypes;
 import io.diagon.protocol.aggregation.Aggregation;
@@ -26,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -41,12 +44,13 @@ final class CanMatchPhase {
         this.queryPhase = queryPhase;
     }
 
-    PendingResult<SearchRun> start(SearchRun run) {
+    /** Starts the query phase on the shards that may have a match. */
+    PendingResult<Queried> start(SearchRun run, Function<SearchRun, PendingResult<Queried>> query) {
         SearchPlan plan = run.plan();
         ShardSearchRequest search = plan.body().getShard();
         boolean isPreFiltered = plan.shards().size() > preFilterSize(plan) || hasIdleIndices(plan);
         if (!(isPreFiltered || spansTime(plan)) || !maySkip(plan)) {
-            return PendingResult.done(run);
+            return query.apply(run);
         }
         long start = System.nanoTime();
         Query ranges = Query.newBuilder()
@@ -61,11 +65,30 @@ final class CanMatchPhase {
         SearchPlan filter = plan.without(unassigned)
                 .withRequest(probe(ranges, search.getNowMillis()).build());
         // A node that does not answer must leave time for the search of the others.
-        return queryPhase.start(filter, run.deadline().halved(), run.tracked()).then(results -> {
+        return queryPhase.start(filter, run.deadline().halved(), run.tracked()).thenStart(results -> {
             Set<Integer> skipped = skippedShards(plan, results, !isPreFiltered);
             run.cost().add(TimedPhase.CAN_MATCH, System.nanoTime() - start);
-            return isPreFiltered || reportsFewShards(plan) ? run.with(plan.without(skipped)) : run.omitting(skipped);
+            PendingResult<Queried> matching = query.apply(run.with(plan.without(skipped)));
+            return isPreFiltered || skipped.isEmpty() || reportsFewShards(plan)
+                    ? matching
+                    : matching.thenStart(queried -> countAsSearched(plan, queried));
         });
+    }
+
+    /** Hides that shards were skipped. They get an invalid search after all, so that each reports its failure. */
+    private PendingResult<Queried> countAsSearched(SearchPlan all, Queried queried) {
+        SearchPlan searched = queried.run().plan();
+        SearchRun run =
+                queried.run().with(new SearchPlan(all.request(), all.shards(), searched.requests(), all.skipped()));
+        QueryPhase.Results results = queried.results();
+        if (results.failures().stream().noneMatch(each -> each.code().status() == 400)) {
+            return PendingResult.done(new Queried(run, results, queried.startNanos()));
+        }
+        SearchPlan skipped = run.plan()
+                .without(searched.shards().stream().map(PlannedShard::ordinal).collect(Collectors.toSet()));
+        return queryPhase
+                .start(skipped, run.deadline(), run.tracked())
+                .then(others -> new Queried(run, results.plus(others), queried.startNanos()));
     }
 
     private static boolean maySkip(SearchPlan plan) {
@@ -73,14 +96,8 @@ final class CanMatchPhase {
         return !plan.request().options().statistics()
                 && !search.hasDerived()
                 && readsOnlyMatches(search)
-                && !hasScriptedMetric(search.getAggregationsList())
+                && !PartialReduce.hasScriptedMetric(search.getAggregationsList())
                 && requiredRanges(search.getQuery()).findAny().isPresent();
-    }
-
-    /** Its reduce script sees the state of each shard. */
-    private static boolean hasScriptedMetric(List<Aggregation> aggregations) {
-        return aggregations.stream()
-                .anyMatch(each -> each.hasScriptedMetric() || hasScriptedMetric(each.getSubAggregationsList()));
     }
 
     private static int preFilterSize(SearchPlan plan) {
@@ -189,12 +206,17 @@ final class CanMatchPhase {
             case RANGE, MATCH_NONE -> Stream.of(query);
             case EACH_FIELD -> query.getEachField().getQuery().hasRange() ? Stream.of(query) : Stream.empty();
             case CONSTANT_SCORE -> requiredRanges(query.getConstantScore().getFilter());
-            case BOOL ->
-                Stream.of(query.getBool().getMustList(), query.getBool().getFilterList())
-                        .flatMap(List::stream)
-                        .flatMap(CanMatchPhase::requiredRanges);
+            case FUNCTION_SCORE -> requiredRanges(query.getFunctionScore().getQuery());
+            case BOOL -> requiredClauses(query.getBool()).flatMap(CanMatchPhase::requiredRanges);
             default -> Stream.empty();
         };
+    }
+
+    /** The query language of Dashboards writes a range as the only {@code should} clause of a query. */
+    private static Stream<Query> requiredClauses(BoolQuery bool) {
+        return bool.getShouldCount() == 1 && bool.getMustCount() + bool.getFilterCount() + bool.getMustNotCount() == 0
+                ? Stream.of(bool.getShould(0))
+                : Stream.concat(bool.getMustList().stream(), bool.getFilterList().stream());
     }
 
     /** Whether the response shows nothing of the documents that the query does not match. */

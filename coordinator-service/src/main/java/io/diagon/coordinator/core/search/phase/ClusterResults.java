@@ -35,9 +35,7 @@ final class ClusterResults {
         shards = clusters.stream()
                 .flatMap(cluster ->
                         cluster.getShardsList().stream().map(shard -> new Shard(cluster.getCluster(), shard)))
-                .sorted(Comparator.comparing(
-                        shard -> shard.sent.getId(),
-                        Comparator.comparingInt(ShardId::getNumber).thenComparing(ShardId::getIndexName)))
+                .sorted(Comparator.comparing(shard -> shard.sent.getId(), SearchPlanner.SHARD_ORDER))
                 .toList();
         List<PlannedShard> planned = new ArrayList<>();
         for (Shard shard : shards) {

@@ -22,10 +22,12 @@ import io.diagon.protocol.node.NodeResponse;
 import io.diagon.protocol.node.NodeStatisticsRequest;
 import io.diagon.protocol.search.ShardSearchRequest;
 import io.diagon.protocol.search.TermStatistics;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 
 /** Runs the query phase: sends the query to every shard of the plan and collects their top hits and aggregations. */
 public final class QueryPhase {
@@ -57,6 +59,21 @@ public final class QueryPhase {
             List<ShardFailure> failures,
             boolean timedOut,
             BatchedReduce aggregations) {
+        /** Adds the results of other shards. Neither object may be used afterwards. */
+        Results plus(Results other) {
+            aggregations.addAll(other.aggregations);
+            return new Results(
+                    Stream.concat(shardResults.stream(), other.shardResults.stream())
+                            .sorted(Comparator.comparingInt(
+                                    result -> result.shard().ordinal()))
+                            .toList(),
+                    Stream.concat(failures.stream(), other.failures.stream())
+                            .sorted(Comparator.comparing(ShardFailure::shard, SearchPlanner.SHARD_ORDER))
+                            .toList(),
+                    timedOut || other.timedOut,
+                    aggregations);
+        }
+
         /** True if at least one shard reports early termination. */
         public boolean terminatedEarly() {
             for (ShardQueryResult result : shardResults) {

@@ -28,7 +28,6 @@ import io.diagon.script.ScriptThreads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -137,9 +136,10 @@ public final class SearchPhases {
         run.request().memory().onClose(readers::close); // also after a failure
         run.plan().shards().forEach(readers::add);
         return canMatchPhase
-                .start(run)
-                .thenStart(this::collectStatistics)
-                .thenStart(scored -> query(scope.beforeQuery.apply(scored), readers))
+                .start(
+                        run,
+                        matching -> collectStatistics(matching)
+                                .thenStart(scored -> query(scope.beforeQuery.apply(scored), readers)))
                 .thenStart(queried -> phraseCollation.start(queried, state))
                 .thenStart(scope.reduce)
                 .thenStart(
@@ -178,7 +178,7 @@ public final class SearchPhases {
         FeatureGate.PROTOCOL.check(plan.body(), level);
         plan.requests().forEach(request -> FeatureGate.PROTOCOL.check(request, level));
         Deadline deadline = Deadline.of(plan.request().nanoTime(), plan.body().getTimeoutMillis(), defaultTimeout);
-        return new SearchRun(plan, deadline, new TrackedRequest(crashes, () -> fingerprint(plan)), 1, Set.of());
+        return new SearchRun(plan, deadline, new TrackedRequest(crashes, () -> fingerprint(plan)), 1);
     }
 
     private static RequestFingerprint fingerprint(SearchPlan plan) {
@@ -205,21 +205,12 @@ public final class SearchPhases {
         return statistics;
     }
 
-    /** An invalid search runs again on the omitted shards too, so that each of them reports its failure. */
     private PendingResult<SearchRun.Queried> query(SearchRun run, ReaderRenewal.HeldReaders readers) {
         long start = System.nanoTime();
         boolean fetches = run.plan().body().getShard().getSize() > 0;
         return queryPhase
-                .start(
-                        run.plan().without(run.omitted()),
-                        run.deadline(),
-                        run.tracked(),
-                        fetches ? readers::add : (_, _) -> {})
-                .thenStart(results -> !run.omitted().isEmpty()
-                                && results.failures().stream()
-                                        .anyMatch(each -> each.code().status() == 400)
-                        ? query(run.omitting(Set.of()), readers)
-                        : PendingResult.done(new SearchRun.Queried(run, results, start)));
+                .start(run.plan(), run.deadline(), run.tracked(), fetches ? readers::add : (_, _) -> {})
+                .then(results -> new SearchRun.Queried(run, results, start));
     }
 
     private PendingResult<SearchResponse> fetch(SearchRun.Reduced reduced, List<SearchHit> hits) {

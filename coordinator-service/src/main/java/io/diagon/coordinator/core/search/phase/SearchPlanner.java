@@ -41,6 +41,10 @@ import org.jspecify.annotations.Nullable;
  * get.
  */
 public final class SearchPlanner {
+    /** As in OpenSearch, equal hits are in the order of their shard's number, then of their index. */
+    static final Comparator<ShardId> SHARD_ORDER =
+            Comparator.comparingInt(ShardId::getNumber).thenComparing(ShardId::getIndexName);
+
     /** A single shard returns the documents with its query result if the page has at most this many hits. */
     private static final int MAX_INLINE_FETCH = 100;
     /**
@@ -50,6 +54,9 @@ public final class SearchPlanner {
     private static final int MAX_INLINE_FETCH_OF_SHARDS = 90;
     /** The same for documents without {@code _source}, which cost much less to read. */
     private static final int MAX_INLINE_FETCH_WITHOUT_SOURCE = 300;
+
+    /** More shards fetch only the hits of the page, because most of them have none. */
+    private static final int MAX_INLINE_FETCH_SHARDS = 16;
 
     /** Each sends up to 2 MB of documents at once. Only the fetch phase has portions for a whole node. */
     private static final int MAX_INLINE_EXPORT_SHARDS = 8;
@@ -104,8 +111,7 @@ public final class SearchPlanner {
                         new PlannedShard(0, ShardKey.id(target.index(), number), copies, awaitsFailover, "", variant));
             }
         }
-        // As in OpenSearch, equal hits are in the order of their shard's number, then of their index.
-        shards.sort(Comparator.comparingInt(shard -> shard.id().getNumber()));
+        shards.sort(Comparator.comparing(PlannedShard::id, SHARD_ORDER));
         for (int i = 0; i < shards.size(); i++) {
             shards.set(i, shards.get(i).withOrdinal(i));
         }
@@ -244,7 +250,7 @@ public final class SearchPlanner {
             from = (int) Math.max(0, (double) search.body().getFrom() / shards - deviation);
             to = (int) Math.min(window, Math.ceil((double) window / shards + deviation));
         }
-        if (window > 0 && to - from <= limit && !isCostly(spec)) {
+        if (window > 0 && shards <= MAX_INLINE_FETCH_SHARDS && to - from <= limit && !isCostly(spec)) {
             shard.setFetch(search.fetchSpec(shard)).setFetchFrom(from).setFetchTo(to);
         }
     }

@@ -10,15 +10,13 @@ import io.diagon.coordinator.core.search.model.SearchPlan;
 import io.diagon.coordinator.core.search.model.SearchRequest;
 import io.diagon.protocol.aggregation.PartialAggregation;
 import java.util.List;
-import java.util.Set;
 
 /**
  * One attempt of a search on its way through the phases.
  *
  * @param attempt starts at 1
- * @param omitted the ordinals of shards that have no match and get no query, but count as searched
  */
-record SearchRun(SearchPlan plan, Deadline deadline, TrackedRequest tracked, int attempt, Set<Integer> omitted) {
+record SearchRun(SearchPlan plan, Deadline deadline, TrackedRequest tracked, int attempt) {
     /** @param startNanos when the query phase began, as {@link System#nanoTime} */
     record Queried(SearchRun run, QueryPhase.Results results, long startNanos) {}
 
@@ -39,15 +37,11 @@ record SearchRun(SearchPlan plan, Deadline deadline, TrackedRequest tracked, int
     }
 
     SearchRun with(SearchPlan other) {
-        return new SearchRun(other, deadline, tracked, attempt, omitted);
-    }
-
-    SearchRun omitting(Set<Integer> ordinals) {
-        return new SearchRun(plan, deadline, tracked, attempt, ordinals);
+        return new SearchRun(other, deadline, tracked, attempt);
     }
 
     SearchRun nextAttempt(SearchPlan other) {
-        return new SearchRun(other, deadline, tracked, attempt + 1, Set.of());
+        return new SearchRun(other, deadline, tracked, attempt + 1);
     }
 
     /** @throws SearchPhaseException if a shard has failed and the search needs all of them */
