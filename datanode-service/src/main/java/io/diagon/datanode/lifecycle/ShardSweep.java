@@ -7,6 +7,7 @@ import io.diagon.datanode.lifecycle.replication.PrimaryGroups;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -18,9 +19,17 @@ public final class ShardSweep {
     /** A node with more shards repeats failed work later than after a second, but spends no more CPU on idle shards. */
     private static final int SHARDS_PER_SECOND = 1000;
 
+    /** Most work follows a new state. This long after the last one, a turn over many shards may take longer. */
+    private static final int QUIET_AFTER_SECONDS = 30;
+
+    private static final int QUIET_TURN_SECONDS = 5;
+    private static final int MIN_SHARDS_PER_SECOND = 200;
+
     private final ShardAssignmentReconciler reconciler;
     private final PrimaryGroups groups;
     private final Queue<ShardKey> waiting = new ArrayDeque<>();
+    private final AtomicLong quietSeconds = new AtomicLong();
+    private int turnSize;
 
     ShardSweep(ShardAssignmentReconciler reconciler, PrimaryGroups groups) {
         this.reconciler = reconciler;
@@ -28,6 +37,7 @@ public final class ShardSweep {
     }
 
     void changed(ClusterState before, ClusterState newest) {
+        quietSeconds.set(0);
         // A primary needs the addresses of its copies, so a change of the nodes concerns all shards.
         reconcile(newest.indicesChangedSince(before)
                 .filter(_ -> newest.nodes().equals(before.nodes()))
@@ -41,9 +51,12 @@ public final class ShardSweep {
     synchronized void next() {
         if (waiting.isEmpty()) {
             waiting.addAll(all());
+            turnSize = waiting.size();
         }
+        int seconds = quietSeconds.incrementAndGet() > QUIET_AFTER_SECONDS ? QUIET_TURN_SECONDS : 1;
+        int count = Math.clamp(Math.ceilDiv(turnSize, seconds), MIN_SHARDS_PER_SECOND, SHARDS_PER_SECOND);
         reconcile(Stream.generate(waiting::remove)
-                .limit(Math.min(waiting.size(), SHARDS_PER_SECOND))
+                .limit(Math.min(waiting.size(), count))
                 .collect(Collectors.toSet()));
     }
 

@@ -64,6 +64,12 @@ public final class LeaderDuties implements AutoCloseable {
      */
     private static final Duration PAUSE_PER_HUNDRED_INDICES = Duration.ofMillis(50);
 
+    /** While the state stays the same, only disks and time change. Then the pause is so many times as long. */
+    private static final int QUIET_FACTOR = 10;
+
+    /** That pause stops growing at five seconds. */
+    private static final int MAX_QUIET_INDICES = 1000;
+
     private static final Duration LOG_INTERVAL = Duration.ofMinutes(1);
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
     private static final long NOT_LEADER = -1;
@@ -92,6 +98,8 @@ public final class LeaderDuties implements AutoCloseable {
     private long leaderTerm = NOT_LEADER;
     private long nextRound = System.nanoTime();
     private long nextFullRound = nextRound;
+    private long nextQuietRound = nextRound;
+    private long fullRoundVersion = -1;
     private final AtomicBoolean isWaking = new AtomicBoolean();
 
     /** @param clock milliseconds since the epoch */
@@ -204,7 +212,7 @@ public final class LeaderDuties implements AutoCloseable {
             run(
                     "snapshots",
                     () -> executeIfNeeded(state -> RepositoryOperations.failLostShards(state, clock.getAsLong())));
-            if (System.nanoTime() - nextFullRound >= 0) {
+            if (isFullRoundDue()) {
                 runFullRound();
             } else if (System.nanoTime() - nextRound >= 0) {
                 run(
@@ -212,7 +220,7 @@ public final class LeaderDuties implements AutoCloseable {
                         () -> executeIfNeeded(state -> allocate(
                                 () -> allocator.allocateUnassigned(state, registry.reports(), clock.getAsLong()))));
                 nextRound = afterPause(
-                        raft.stateMachine().current().table().recovering().size());
+                        raft.stateMachine().current().table().recovering().size(), 1);
             }
         }
     }
@@ -238,7 +246,14 @@ public final class LeaderDuties implements AutoCloseable {
         });
     }
 
+    private boolean isFullRoundDue() {
+        long now = System.nanoTime();
+        return now - nextFullRound >= 0
+                && (raft.stateMachine().current().version() != fullRoundVersion || now - nextQuietRound >= 0);
+    }
+
     private void runFullRound() {
+        fullRoundVersion = raft.stateMachine().current().version();
         run("sweep", () -> executeIfNeeded(state -> RepositoryOperations.startSweeps(state, clock.getAsLong())));
         run("flood_stage", () -> executeIfNeeded(state -> floodStage.decide(state, registry.reports())));
         run(
@@ -248,11 +263,13 @@ public final class LeaderDuties implements AutoCloseable {
                 "allocation",
                 () -> executeIfNeeded(
                         state -> allocate(() -> allocator.allocate(state, registry.reports(), clock.getAsLong()))));
-        nextFullRound = afterPause(raft.stateMachine().current().indices().size());
+        int indices = raft.stateMachine().current().indices().size();
+        nextFullRound = afterPause(indices, 1);
+        nextQuietRound = afterPause(Math.min(indices, MAX_QUIET_INDICES), QUIET_FACTOR);
     }
 
-    private static long afterPause(int indices) {
-        return System.nanoTime() + PAUSE_PER_HUNDRED_INDICES.toNanos() * (indices / 100);
+    private static long afterPause(int indices, int factor) {
+        return System.nanoTime() + PAUSE_PER_HUNDRED_INDICES.toNanos() * (indices / 100) * factor;
     }
 
     /** A duty that fails does not stop the others. Its failure is logged once a minute. */
