@@ -14,7 +14,6 @@ import io.diagon.protocol.node.ShardTarget;
 import io.diagon.protocol.search.ShardSearchRequest;
 import io.diagon.protocol.search.SortKey;
 import io.diagon.protocol.shard.EngineStats;
-import io.diagon.protocol.view.TimeRange;
 import io.diagon.settings.RequestSettings;
 import io.diagon.settings.Setting;
 import java.util.ArrayList;
@@ -188,16 +187,6 @@ public final class OpenReaders {
     /** The reader with the id; without an id, the reader of what is searchable now. */
     ReaderLeases.Lease use(IndexShard shard, String id, long keepAliveMillis) {
         return id.isEmpty() ? leases.current(shard) : use(id, keepAliveMillis);
-    }
-
-    /** Those of the reader that {@link #use} returns. A suspended engine stays suspended. */
-    List<TimeRange> timeRanges(IndexShard shard, String id, long keepAliveMillis) {
-        if (id.isEmpty() && shard.remote().isSuspended()) {
-            return shard.engine().stats().getTimeRangesList();
-        }
-        try (ReaderLeases.Lease lease = use(shard, id, keepAliveMillis)) {
-            return lease.timeRanges();
-        }
     }
 
     /** The reader that has returned hits. */

@@ -21,12 +21,14 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
+import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.node.NodeQueryRequest;
 import io.diagon.protocol.node.NodeResponse;
 import io.diagon.protocol.node.SearchStats;
 import io.diagon.protocol.node.ShardResult;
 import io.diagon.protocol.node.ShardTarget;
 import io.diagon.protocol.search.ShardSearchResponse;
+import io.diagon.protocol.shard.EngineStats;
 import io.diagon.settings.BackpressureSettings;
 import io.diagon.tracing.Trace;
 import java.util.ArrayList;
@@ -278,15 +280,7 @@ public final class QueryPhase {
         }
 
         void run() {
-            RunningShardSearch started = new RunningShardSearch(shared.cancellation);
-            search = started;
-            running.add(started);
-            try {
-                attempt(() -> search(0));
-            } finally {
-                running.remove(started);
-                backpressure.onHeapUsed(started.heapBytes());
-            }
+            attempt(() -> search(0));
         }
 
         /**
@@ -352,14 +346,40 @@ public final class QueryPhase {
             if (onCaller > 0 && target.getReaderId().isEmpty() && shard.remote().isSuspended()) {
                 return IN_POOL;
             }
-            ByteString known = shared.timeFilter == null
-                    ? null
-                    : shared.timeFilter.answer(
-                            shard.index().getMapping(),
-                            readers.timeRanges(shard, target.getReaderId(), shared.request.getKeepAliveMillis()));
+            ByteString known = shared.timeFilter == null ? null : answerByTime(shard, shared.timeFilter);
             if (known != null) {
                 return new Attempt.Done<>(result().setResponse(known).build());
             }
+            if (onCaller > 0) {
+                return search(shard, onCaller, started);
+            }
+            RunningShardSearch watched = new RunningShardSearch(shared.cancellation);
+            search = watched;
+            running.add(watched);
+            try {
+                return search(shard, 0, started);
+            } finally {
+                running.remove(watched);
+                backpressure.onHeapUsed(watched.heapBytes());
+            }
+        }
+
+        /** An idle shard answers from its statistics, because a reader would open its engine, or keep it open. */
+        private @Nullable ByteString answerByTime(IndexShard shard, TimeFilter filter) {
+            IndexMapping mapping = shard.index().getMapping();
+            if (target.getReaderId().isEmpty()
+                    && (shard.remote().isSuspended() || shard.remote().isIdle())) {
+                shard.replicaView().requireSearchable();
+                EngineStats stats = shard.engine().stats();
+                return stats.getDocs() == 0 ? ByteString.EMPTY : filter.answer(mapping, stats.getTimeRangesList());
+            }
+            try (ReaderLeases.Lease lease =
+                    readers.use(shard, target.getReaderId(), shared.request.getKeepAliveMillis())) {
+                return filter.answer(mapping, lease.timeRanges());
+            }
+        }
+
+        private Attempt<ShardResult> search(IndexShard shard, int onCaller, long started) {
             List<ShardCounters.Operation> counters = shared.timeFilter != null
                     ? List.of()
                     : shard.counters()

@@ -70,7 +70,7 @@ final class TimeFilter {
     }
 
     private static @Nullable FieldMapping indexed(IndexMapping mapping, String name) {
-        return mapping.containsDerived(name.split("\\.", 2)[0])
+        return mapping.getDerivedCount() > 0 && mapping.containsDerived(name.split("\\.", 2)[0])
                 ? null
                 : FieldTypes.find(mapping.getPropertiesList(), name);
     }

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -59,6 +60,30 @@ class BucketTest {
             Poll.until("the new definition is uploaded", () -> !blobs.containsAll(blobs(cluster)));
             cluster.nodes().forEach(cluster::killNode);
             anotherClusterImports(cluster.repositories());
+        }
+    }
+
+    @Test
+    @Tag("full")
+    void theSearchesOfOtherDaysLetAnIdleShardCloseItsFiles() throws IOException {
+        try (LocalCluster cluster = LocalCluster.start(
+                1, 1, "--diagon.remote-store.type=fs", "--diagon.remote-store.settings.location=bucket")) {
+            RestClient rest = cluster.rest();
+            BooleanSupplier isClosed = () -> cluster.http(DATA)
+                    .text("GET", "/actuator/prometheus", "")
+                    .lines()
+                    .anyMatch(line -> line.matches("diagon_mapped_bytes.* 0.0"));
+            rest.put("/day-1/_doc/1?refresh=true", "{\"at\": \"2020-01-01\"}");
+            rest.put("/day-2", "{}");
+            Poll.until("the first day is open", () -> !isClosed.getAsBoolean());
+            rest.put("/day-1/_settings", "{\"remote_store.idle_after\": \"1ms\"}");
+            Poll.until("the first day is closed", () -> {
+                rest.search("day-*", "{\"query\": {\"range\": {\"at\": {\"gte\": \"2020-01-02\"}}}}");
+                return isClosed.getAsBoolean();
+            });
+            assertThat(rest.search("day-*", "{\"query\": {\"range\": {\"at\": {\"lt\": \"2020-01-02\"}}}}")
+                            .at("/hits/hits"))
+                    .hasSize(1);
         }
     }
 
