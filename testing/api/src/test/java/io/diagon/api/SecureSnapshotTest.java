@@ -68,6 +68,44 @@ class SecureSnapshotTest extends SecureClusterTest {
     }
 
     @Test
+    void onlyUsersWhoMayTakeSnapshotsChooseTheRepositoryOfAnIndex() {
+        Client owner = user("owner", """
+            {"cluster_permissions": ["cluster:admin/snapshot/restore", "*template*", "*/ism/*"],
+             "index_permissions": [{"index_patterns": ["*"], "allowed_actions": ["*"]}]}""");
+        String policy = """
+            {"policy": {"description": "", "default_state": "a", "states": [{"name": "a", "actions": [%s]}]}}""";
+        String move = policy.formatted("{\"remote_store\": {\"repository\": \"r\"}}");
+        String copy = policy.formatted("{\"snapshot\": {\"repository\": \"r\", \"snapshot\": \"s\"}}");
+        String settings = "{\"remote_store.repository\": \"r\"}";
+        owner.ok("PUT", "/mine-1", "{\"aliases\": {\"mine\": {}}, \"settings\": {\"blocks.write\": true}}");
+        ADMIN.ok("PUT", "/_snapshot/r/mine?wait_for_completion=true", "{\"indices\": \"mine-1\"}");
+        ADMIN.ok("PUT", "/_plugins/_ism/policies/move", move);
+
+        assertThat("""
+            PUT /mine-new {"settings": %1$s}
+            PUT /mine-1/_settings %1$s
+            POST /mine-1/_clone/mine-clone {"settings": %1$s}
+            POST /mine/_rollover {"settings": %1$s}
+            PUT /_template/mine {"index_patterns": ["mine-old*"], "settings": %1$s}
+            PUT /_index_template/mine {"index_patterns": ["mine-next*"], "template": {"settings": %1$s}}
+            PUT /_component_template/mine {"template": {"settings": %1$s}}
+            POST /_snapshot/r/mine/_restore {"rename_pattern": "1", "rename_replacement": "9", "index_settings": %1$s}
+            PUT /_plugins/_ism/policies/own-move %2$s
+            PUT /_plugins/_ism/policies/own-copy %3$s
+            POST /_plugins/_ism/add/mine-1 {"policy_id": "move"}
+            """.formatted(settings, move, copy).lines().map(line -> line.split(" ", 3)))
+                .allSatisfy(request -> assertThat(
+                                owner.send(request[0], request[1], request[2]).body())
+                        .contains("no permissions for [cluster:admin/snapshot/create]"));
+
+        ADMIN.ok("PUT", "/_cluster/settings", "{\"transient\": {\"cluster.remote_store.repository\": \"r\"}}");
+        owner.ok("PUT", "/_component_template/mine", "{\"template\": {\"settings\": " + settings + "}}");
+        ADMIN.ok("PUT", "/_cluster/settings", "{\"transient\": {\"cluster.remote_store.repository\": null}}");
+        List.of("/mine-1", "/_component_template/mine", "/_plugins/_ism/policies/move")
+                .forEach(path -> ADMIN.ok("DELETE", path, ""));
+    }
+
+    @Test
     void aUserCopiesOnlyWhatTheyMayReadInFull() {
         ADMIN.ok("PUT", "/_snapshot/r/all?wait_for_completion=true", "{\"include_security\": true}");
         Client operator = user("operator", """

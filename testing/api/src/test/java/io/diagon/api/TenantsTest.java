@@ -146,6 +146,15 @@ class TenantsTest extends SecureClusterTest {
     }
 
     @Test
+    void writesCreateOnlyOneIndexOfATenant() {
+        Client reader = in("__user__", member("hoarder", "depot", "kibana_all_read"));
+        String index = reader.ok("PUT", "/.kibana/_doc/a", "{}").path("_index").asString();
+
+        assertThat(reader.status("PUT", "/" + index + "/_doc/b", "{}")).isEqualTo(201);
+        assertThat(reader.status("PUT", "/" + index + "0/_doc/b", "{}")).isEqualTo(403);
+    }
+
+    @Test
     void refusesTheSecondNameOfAnIndex() {
         assertThat("x-~".hashCode()).isEqualTo("x._".hashCode());
         Client first = in("__user__", member("x-~", "team", "kibana_all_read"));

@@ -108,6 +108,7 @@ final class IndexEndpoint implements RestEndpoint {
                     .checkName(
                             commands.state(), command.getHistory().getBacking().getDataStream());
         }
+        request.access().checkSettings(commands.state(), command.getSettingsMap());
         request.access().checkAliasesOfNew(name, command.getAliasesMap().keySet());
         int copies = request.get(
                 TimeoutParameters.ACTIVE_SHARDS, IndexSettings.WAIT_FOR_ACTIVE_SHARDS.in(command.getSettingsMap()));

@@ -96,11 +96,10 @@ final class SettingsEndpoint implements RestEndpoint {
         Json body = request.json();
         Json nested = body.members().size() == 1 ? body.members().get("settings") : null;
         List<IndexMetadata> indices = resolve(request, IndexParameters.EXISTING);
+        SettingsParser.Parsed settings = SettingsParser.parse(nested == null ? body : nested);
+        request.access().checkSettings(commands.state(), settings.values());
         commands.putSettings(
-                indices,
-                SettingsParser.parse(nested == null ? body : nested),
-                request.get(PRESERVE_EXISTING, false),
-                TimeoutParameters.master(request));
+                indices, settings, request.get(PRESERVE_EXISTING, false), TimeoutParameters.master(request));
         return RestResponse.acknowledged(broadcast.awaitMappings(commands.state(), indices));
     }
 }

@@ -115,13 +115,17 @@ final class IndexActions {
                             }
                         });
             }
-            case "read_only", "read_write", "replica_count", "index_priority", "allocation", "remote_store" ->
+            case "read_only", "read_write", "replica_count", "index_priority", "allocation" ->
                 access.require(Action.PUT_SETTINGS, index);
             case "force_merge" -> {
                 access.require(Action.PUT_SETTINGS, index);
                 access.require(Action.FORCE_MERGE, index);
             }
             case "snapshot" -> access.require(Action.CREATE_SNAPSHOT);
+            case "remote_store" -> {
+                access.require(Action.PUT_SETTINGS, index);
+                access.require(Action.CREATE_SNAPSHOT);
+            }
             case "alias" -> {
                 access.require(Action.CHANGE_ALIASES, index);
                 aliasChanges(options.required("actions"))

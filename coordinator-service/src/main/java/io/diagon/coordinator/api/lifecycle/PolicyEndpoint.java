@@ -84,7 +84,11 @@ final class PolicyEndpoint implements RestEndpoint, ResourceType.Owner {
         request.access()
                 .requireEverywhere(Action.SEARCH, Action.DELETE_INDEX, Action.PUT_SETTINGS, Action.CHANGE_ALIASES);
         request.json().allowOnly("policy", "policy");
-        return put(Policy.Kind.INDEX, request.json().required("policy"), request);
+        Json policy = request.json().required("policy");
+        if (IndexPolicy.parse(policy).writesToRepository()) {
+            request.access().require(Action.CREATE_SNAPSHOT);
+        }
+        return put(Policy.Kind.INDEX, policy, request);
     }
 
     private RestResponse putSnapshotPolicy(RestRequest request) {

@@ -112,6 +112,7 @@ final class ResizeEndpoint implements RestEndpoint {
         CreateIndexCommand.Builder target = CreateIndexParser.parse(name, body.with("max_shard_size", null));
         validate(type, target, body);
         request.access().checkCopy(source, name);
+        request.access().checkSettings(commands.state(), target.getSettingsMap());
         request.access().checkAliasesOfNew(name, target.getAliasesMap().keySet());
         body.find("max_shard_size")
                 .ifPresent(size -> target.putSettings(

@@ -52,6 +52,8 @@ final class RolloverEndpoint implements RestEndpoint {
                 .checkAliasesOfNew(
                         plan.newIndex(),
                         plan.command().getIndex().getAliasesMap().keySet());
+        request.access()
+                .checkSettings(commands.state(), plan.command().getIndex().getSettingsMap());
         boolean isDryRun = request.get(DRY_RUN, false);
         boolean rolls = plan.isDue() && !isDryRun;
         int copies = request.get(TimeoutParameters.ACTIVE_SHARDS, 1);

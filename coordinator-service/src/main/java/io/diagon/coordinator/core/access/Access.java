@@ -9,6 +9,8 @@ import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.search.SearchContext;
+import io.diagon.settings.ClusterSettings;
+import io.diagon.settings.IndexSettings;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -158,6 +160,17 @@ public record Access(
     public void checkAliasesOfNew(String name, Set<String> aliases) {
         IndexMetadata index = IndexMetadata.newBuilder().setName(name).build();
         aliases.forEach(alias -> checkAlias(alias, index));
+    }
+
+    /**
+     * Checks the index settings of a request. An index writes into its repository, so only users who may take snapshots
+     * choose another one than the default of the cluster.
+     */
+    public void checkSettings(ClusterState state, Map<String, String> settings) {
+        String repository = IndexSettings.REPOSITORY.in(settings);
+        if (!repository.isEmpty() && !repository.equals(ClusterSettings.DEFAULT_REPOSITORY.in(state.settings()))) {
+            require(Action.CREATE_SNAPSHOT);
+        }
     }
 
     /**

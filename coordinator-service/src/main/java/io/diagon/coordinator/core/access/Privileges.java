@@ -32,8 +32,7 @@ public final class Privileges {
 
     private static final List<String> TENANT_READ =
             List.of("indices:data/read/*", "indices:admin/get", "indices:admin/*/get", "indices:admin/resolve/index");
-    private static final List<String> TENANT_WRITE =
-            List.of("indices:data/write/*", "indices:admin/auto_create", "indices:admin/refresh");
+    private static final List<String> TENANT_WRITE = List.of("indices:data/write/*", "indices:admin/refresh");
 
     /**
      * One entry of {@code index_permissions}, or one tenant. It applies to an index if a pattern matches its name, one
@@ -147,18 +146,27 @@ public final class Privileges {
         }
         tenants.mayWrite()
                 .forEach((tenant, mayWrite) ->
-                        grants.add(onTenant(tenants.tenancy().aliasOf(tenant), mayWrite)));
+                        grants.addAll(onTenant(tenants.tenancy().aliasOf(tenant), mayWrite)));
         if (!tenants.privateAlias().isEmpty()) {
-            grants.add(onTenant(tenants.privateAlias(), true));
+            grants.addAll(onTenant(tenants.privateAlias(), true));
         }
         return new Privileges(cluster, grants, tenants, resources.sign("field masking"));
     }
 
-    private static Grant onTenant(String alias, boolean mayWrite) {
+    /** A write may create the first index of a tenant. Only the Dashboards server creates the later ones. */
+    private static List<Grant> onTenant(String alias, boolean mayWrite) {
         Set<Action> actions = matching(TENANT_READ, Action.Scope.INDEX);
         actions.addAll(matching(mayWrite ? TENANT_WRITE : List.of(), Action.Scope.INDEX));
         Predicate<String> own = name -> Tenancy.isVersionOf(alias, name);
-        return new Grant(own, false, actions, IndexRules.NONE, own.negate()); // an alias opens no other index
+        Predicate<String> guarded = own.negate(); // an alias opens no other index
+        return List.of(
+                new Grant(own, false, actions, IndexRules.NONE, guarded),
+                new Grant(
+                        alias::equals,
+                        false,
+                        mayWrite ? Set.of(Action.AUTO_CREATE_INDEX) : Set.of(),
+                        IndexRules.NONE,
+                        guarded));
     }
 
     /** Permits these cluster actions, and no index or tenant. */
