@@ -138,12 +138,12 @@ bool FieldRules::is_in_source(std::string_view path) const {
 bool FieldRules::is_masked(std::string_view path) const { return covers(rules_.masked(), path); }
 
 std::string FieldRules::mask(std::string_view value) const {
-  std::array<unsigned char, crypto_generichash_BYTES> hash;
+  std::array<unsigned char, v1::FieldRestriction::HASH_DIGITS / 2> hash;
   const std::string& key = rules_.masking_key();
   if (crypto_generichash(hash.data(), hash.size(), unsigned_bytes(value), value.size(), unsigned_bytes(key),
                          key.size()) != 0)
     throw Error(ErrorCode::kIllegalArgument, "masking key is too long");
-  std::array<char, 2 * crypto_generichash_BYTES + 1> digits;
+  std::array<char, v1::FieldRestriction::HASH_DIGITS + 1> digits;
   return sodium_bin2hex(digits.data(), digits.size(), hash.data(), hash.size());
 }
 

@@ -21,7 +21,7 @@ class FieldRules {
   std::string restrict_source(std::string_view source) const;
 
   bool is_masked(std::string_view path) const;
-  // The keyed BLAKE2b hash of the value, as 64 hexadecimal digits.
+  // The keyed BLAKE2b hash of the value, as hexadecimal digits.
   std::string mask(std::string_view value) const;
 
  private:

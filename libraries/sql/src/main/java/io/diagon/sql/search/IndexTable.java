@@ -13,6 +13,7 @@ import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.query.Query;
+import io.diagon.protocol.search.FieldRestriction;
 import io.diagon.protocol.search.Highlight;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.settings.ClusterSettings;
@@ -44,9 +45,6 @@ public final class IndexTable extends RelOptAbstractTable {
 
     private static final long MAX_PAGE_BYTES = 64 << 20;
     private static final long MIN_SHARD_BYTES = 64 << 10;
-
-    /** A masked text is a hash of 256 bits in hexadecimal digits. */
-    private static final int MASKED_LENGTH = 64;
 
     static final int MAX_CACHED_FIELDS = 20_000;
 
@@ -244,7 +242,8 @@ public final class IndexTable extends RelOptAbstractTable {
 
     /** Whether one of the values may be the hash that the user sees for a masked text. */
     boolean mayHaveMasked(Collection<Object> values) {
-        return values.stream().anyMatch(value -> value instanceof String text && text.length() == MASKED_LENGTH)
+        int digits = FieldRestriction.Hash.HASH_DIGITS_VALUE;
+        return values.stream().anyMatch(value -> value instanceof String text && text.length() == digits)
                 && cluster.mayMaskTexts(getName(), indices);
     }
 
