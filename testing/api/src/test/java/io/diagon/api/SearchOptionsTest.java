@@ -182,12 +182,16 @@ class SearchOptionsTest extends SharedClusterTest {
         assertThat(send("POST", search, """
                 {"query": {"function_score": {"query": {"bool": {"should": {"range": {"at": {"gte": "2018-01-01"}}}}}}}}
                 """)).isEqualTo(shards(2, 1));
+        String text = "{\"query\": {\"query_string\": {\"query\": \"at:* %s at:>=2018-01-01\"}}}";
+        assertThat(send("POST", search, text.formatted("AND"))).isEqualTo(shards(2, 1));
         assertThat(send("POST", plain + "&sort=at", recent)).isEqualTo(shards(2, 1));
         assertThat(send("POST", plain, """
                 {"query": {"range": {"at": {"gte": "2018-01-01"}}}, "aggs": {"a": {"terms": {"field": "at"},
                   "aggs": {"b": {"bucket_script": {"buckets_path": "_count", "script": "1"}}}}}}
                 """)).isEqualTo(shards(0, 1));
         assertThat(send("GET", queries, "")).as("a skipped shard runs no query").isEqualTo(before);
+        assertThat(send("POST", search, text.formatted("OR"))).isEqualTo(shards(0, 3));
+        assertThat(send("POST", search, text.formatted("AND NOT"))).isEqualTo(shards(0, 2));
         send("PUT", "/dated-2017/_doc/late?refresh=true", "{\"at\": [\"2010-01-01\", \"2020-01-01\"]}");
         assertThat(send("POST", search, recent)).isEqualTo(shards(1, 2));
         assertThat(send("POST", plain, recent)).isEqualTo(shards(0, 2));

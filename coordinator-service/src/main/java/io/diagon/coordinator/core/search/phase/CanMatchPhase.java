@@ -18,7 +18,9 @@ import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.query.BoolQuery;
+import io.diagon.protocol.query.Operator;
 import io.diagon.protocol.query.Query;
+import io.diagon.protocol.query.QueryStringQuery;
 import io.diagon.protocol.search.ShardSearchRequest;
 import java.util.Collections;
 import java.util.Comparator;
@@ -207,6 +209,7 @@ final class CanMatchPhase {
             case EACH_FIELD -> query.getEachField().getQuery().hasRange() ? Stream.of(query) : Stream.empty();
             case CONSTANT_SCORE -> requiredRanges(query.getConstantScore().getFilter());
             case FUNCTION_SCORE -> requiredRanges(query.getFunctionScore().getQuery());
+            case QUERY_STRING -> requiredClauses(query.getQueryString()).flatMap(CanMatchPhase::requiredRanges);
             case BOOL -> requiredClauses(query.getBool()).flatMap(CanMatchPhase::requiredRanges);
             default -> Stream.empty();
         };
@@ -217,6 +220,15 @@ final class CanMatchPhase {
         return bool.getShouldCount() == 1 && bool.getMustCount() + bool.getFilterCount() + bool.getMustNotCount() == 0
                 ? Stream.of(bool.getShould(0))
                 : Stream.concat(bool.getMustList().stream(), bool.getFilterList().stream());
+    }
+
+    /** Only a shard knows the effect of other operators than AND, because it leaves out the clauses without tokens. */
+    private static Stream<Query> requiredClauses(QueryStringQuery text) {
+        boolean requiresAll = !text.getIsSimple()
+                && text.getClausesList().stream().skip(1).allMatch(clause -> clause.getConjunction() == Operator.AND);
+        return text.getClausesList().stream()
+                .filter(clause -> requiresAll && clause.getModifier() != QueryStringQuery.Clause.Modifier.PROHIBITED)
+                .map(QueryStringQuery.Clause::getQuery);
     }
 
     /** Whether the response shows nothing of the documents that the query does not match. */
