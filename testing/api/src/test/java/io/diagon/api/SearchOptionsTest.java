@@ -184,12 +184,19 @@ class SearchOptionsTest extends SharedClusterTest {
                 """)).isEqualTo(shards(2, 1));
         String text = "{\"query\": {\"query_string\": {\"query\": \"at:* %s at:>=2018-01-01\"}}}";
         assertThat(send("POST", search, text.formatted("AND"))).isEqualTo(shards(2, 1));
+        String either = """
+                {"query": {"bool": {"should": [{"range": {"at": {"gte": "2018-01-01"}}}, %s]}}}""";
+        String old = "{\"range\": {\"at\": {\"lt\": \"2017-01-01\"}}}";
+        assertThat(send("POST", search, either.formatted(old))).isEqualTo(shards(1, 2));
+        assertThat(send("POST", plain, either.formatted(old))).isEqualTo(shards(0, 2));
         assertThat(send("POST", plain + "&sort=at", recent)).isEqualTo(shards(2, 1));
         assertThat(send("POST", plain, """
                 {"query": {"range": {"at": {"gte": "2018-01-01"}}}, "aggs": {"a": {"terms": {"field": "at"},
                   "aggs": {"b": {"bucket_script": {"buckets_path": "_count", "script": "1"}}}}}}
                 """)).isEqualTo(shards(0, 1));
         assertThat(send("GET", queries, "")).as("a skipped shard runs no query").isEqualTo(before);
+        assertThat(send("POST", search, either.formatted("{\"match_all\": {}}")))
+                .isEqualTo(shards(0, 3));
         assertThat(send("POST", search, text.formatted("OR"))).isEqualTo(shards(0, 3));
         assertThat(send("POST", search, text.formatted("AND NOT"))).isEqualTo(shards(0, 2));
         send("PUT", "/dated-2017/_doc/late?refresh=true", "{\"at\": [\"2010-01-01\", \"2020-01-01\"]}");
@@ -198,6 +205,13 @@ class SearchOptionsTest extends SharedClusterTest {
         assertThat(send("POST", search, """
                 {"query": {"bool": {"filter": [{"range": {"at": {"gt": "2019-01-01"}}},
                   {"range": {"at": {"lt": "2011-01-01"}}}]}}}""")).isEqualTo(shards(2, 1));
+
+        rest.put("/_cluster/settings", "{\"transient\": {\"search.max_buckets\": 0}}");
+        String likeAProbe = send("POST", plain, """
+                {"size": 0, "terminate_after": 1, "track_total_hits": 1, "query": {"bool": {"filter": [
+                  {"range": {"at": {"gte": "2018-01-01"}}}, {"ids": {"values": ["none"]}}]}}}""");
+        rest.put("/_cluster/settings", "{\"transient\": {\"search.max_buckets\": null}}");
+        assertThat(likeAProbe).isEqualTo(shards(0, 0));
 
         rest.put("/dated-2016,dated-2018/_mapping", "{\"properties\": {\"n\": {\"type\": \"long\"}}}");
         assertThat(rest.post(plain, """

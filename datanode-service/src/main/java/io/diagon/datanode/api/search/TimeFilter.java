@@ -1,5 +1,6 @@
 package io.diagon.datanode.api.search;
 
+import com.google.common.collect.Comparators;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.diagon.engine.NativeShardEngine;
@@ -7,6 +8,7 @@ import io.diagon.error.SearchException;
 import io.diagon.index.FieldTypes;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.IndexMapping;
+import io.diagon.protocol.query.BoolQuery;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.query.RangeQuery;
 import io.diagon.protocol.search.ShardSearchRequest;
@@ -32,10 +34,17 @@ final class TimeFilter {
     /** The mapping has the format and the unit of the bounds. Daily indices mostly have the same one. */
     private record MappedRange(RangeQuery query, FieldMapping field) {}
 
+    /** The least one counts among filters, and the greatest one among alternatives. */
+    private enum Overlap {
+        NONE,
+        SOME,
+        UNKNOWN
+    }
+
     private final ShardSearchRequest search;
     private final Map<MappedRange, TimeRange> wantedRanges = new ConcurrentHashMap<>();
 
-    /** @param search a {@link ShardSearchRequest} with a bool query of filters */
+    /** @param search a {@link ShardSearchRequest}, whose bool queries have either filters or alternatives */
     TimeFilter(ByteString search) {
         try {
             this.search = ShardSearchRequest.parseFrom(search);
@@ -44,29 +53,40 @@ final class TimeFilter {
         }
     }
 
-    /** Returns the response of a shard with these ranges; null if no filter is on their fields. */
+    /** Returns the response of a shard with these ranges; null if the query is on other fields. */
     @Nullable
     ByteString answer(IndexMapping mapping, List<TimeRange> ranges) {
-        boolean overlaps = false;
-        for (Query filter : search.getQuery().getBool().getFilterList()) {
-            if (filter.hasMatchNone()) {
-                return ByteString.EMPTY;
+        return switch (overlap(search.getQuery(), mapping, ranges)) {
+            case NONE -> ByteString.EMPTY;
+            case SOME -> MAY_MATCH;
+            case UNKNOWN -> null;
+        };
+    }
+
+    private Overlap overlap(Query query, IndexMapping mapping, List<TimeRange> ranges) {
+        if (query.hasBool()) {
+            BoolQuery bool = query.getBool();
+            Overlap all = bool.getShouldCount() > 0 ? Overlap.NONE : Overlap.UNKNOWN;
+            for (Query alternative : bool.getShouldList()) {
+                all = Comparators.max(all, overlap(alternative, mapping, ranges));
             }
-            for (TimeRange range : ranges) {
-                String name = range.getField();
-                FieldMapping field = name.equals(filter.getRange().getField()) ? indexed(mapping, name) : null;
-                if (field == null) {
-                    continue;
-                }
+            for (Query filter : bool.getFilterList()) {
+                all = Comparators.min(all, overlap(filter, mapping, ranges));
+            }
+            return all;
+        }
+        for (TimeRange range : ranges) {
+            String name = range.getField();
+            FieldMapping field = name.equals(query.getRange().getField()) ? indexed(mapping, name) : null;
+            if (field != null) {
                 TimeRange wanted =
-                        wantedRanges.computeIfAbsent(new MappedRange(filter.getRange(), field), this::resolve);
-                if (wanted.getMax() < range.getMin() || wanted.getMin() > range.getMax()) {
-                    return ByteString.EMPTY;
-                }
-                overlaps = true;
+                        wantedRanges.computeIfAbsent(new MappedRange(query.getRange(), field), this::resolve);
+                return wanted.getMax() < range.getMin() || wanted.getMin() > range.getMax()
+                        ? Overlap.NONE
+                        : Overlap.SOME;
             }
         }
-        return overlaps ? MAY_MATCH : null;
+        return query.hasMatchNone() ? Overlap.NONE : Overlap.UNKNOWN;
     }
 
     private static @Nullable FieldMapping indexed(IndexMapping mapping, String name) {

@@ -55,19 +55,15 @@ final class CanMatchPhase {
             return query.apply(run);
         }
         long start = System.nanoTime();
-        Query ranges = Query.newBuilder()
-                .setBool(BoolQuery.newBuilder()
-                        .addAllFilter(requiredRanges(search.getQuery()).toList()))
-                .build();
+        Query ranges = allRequiredRanges(search.getQuery());
         // Only the query waits for a failover.
         Set<Integer> unassigned = plan.shards().stream()
                 .filter(shard -> shard.copies().isEmpty())
                 .map(PlannedShard::ordinal)
                 .collect(Collectors.toSet());
-        SearchPlan filter = plan.without(unassigned)
-                .withRequest(probe(ranges, search.getNowMillis()).build());
+        SearchPlan filter = plan.without(unassigned).withRequest(probe(ranges, search.getNowMillis()));
         // A node that does not answer must leave time for the search of the others.
-        return queryPhase.start(filter, run.deadline().halved(), run.tracked()).thenStart(results -> {
+        return queryPhase.probe(filter, run.deadline().halved(), run.tracked()).thenStart(results -> {
             Set<Integer> skipped = skippedShards(plan, results, !isPreFiltered);
             run.cost().add(TimedPhase.CAN_MATCH, System.nanoTime() - start);
             PendingResult<Queried> matching = query.apply(run.with(plan.without(skipped)));
@@ -119,6 +115,11 @@ final class CanMatchPhase {
     }
 
     private static boolean isOfDates(Query range, IndexMetadata index) {
+        if (range.hasBool()) {
+            return range.getBool().getShouldList().stream()
+                    .allMatch(alternative ->
+                            alternative.getBool().getFilterList().stream().anyMatch(each -> isOfDates(each, index)));
+        }
         FieldMapping field = FieldTypes.find(
                 index.getMapping().getPropertiesList(), range.getRange().getField());
         return field != null && (field.getType() == FieldType.DATE || field.getType() == FieldType.DATE_NANOS);
@@ -137,25 +138,13 @@ final class CanMatchPhase {
                 && plan.request().targets().stream().anyMatch(target -> Uploads.isIdle(target.index(), 0));
     }
 
-    /**
-     * Whether the request only asks if its query has a match, and has no read restriction. A suspended shard answers it
-     * from the time ranges of all its documents and fields, which must not affect the response to a restricted user.
-     */
-    static boolean isProbe(ShardSearchRequest request) {
-        return request.getTerminateAfter() == 1
-                && request.toBuilder()
-                        .clearAliasFilter()
-                        .build()
-                        .equals(probe(request.getQuery(), request.getNowMillis())
-                                .build());
-    }
-
-    private static ShardSearchRequest.Builder probe(Query query, long nowMillis) {
+    private static ShardSearchRequest probe(Query query, long nowMillis) {
         return ShardSearchRequest.newBuilder()
                 .setQuery(query)
                 .setTerminateAfter(1)
                 .setTrackTotalHitsUpTo(1)
-                .setNowMillis(nowMillis);
+                .setNowMillis(nowMillis)
+                .build();
     }
 
     /**
@@ -202,7 +191,14 @@ final class CanMatchPhase {
                 && !result.response().getTimedOut();
     }
 
-    /** The ranges that every match is in. */
+    private static Query allRequiredRanges(Query query) {
+        return Query.newBuilder()
+                .setBool(BoolQuery.newBuilder()
+                        .addAllFilter(requiredRanges(query).toList()))
+                .build();
+    }
+
+    /** The ranges that every match is in. A bool query among them has alternatives, which have ranges as filters. */
     private static Stream<Query> requiredRanges(Query query) {
         return switch (query.getKindCase()) {
             case RANGE, MATCH_NONE -> Stream.of(query);
@@ -210,16 +206,25 @@ final class CanMatchPhase {
             case CONSTANT_SCORE -> requiredRanges(query.getConstantScore().getFilter());
             case FUNCTION_SCORE -> requiredRanges(query.getFunctionScore().getQuery());
             case QUERY_STRING -> requiredClauses(query.getQueryString()).flatMap(CanMatchPhase::requiredRanges);
-            case BOOL -> requiredClauses(query.getBool()).flatMap(CanMatchPhase::requiredRanges);
+            case BOOL -> requiredRanges(query.getBool());
             default -> Stream.empty();
         };
     }
 
-    /** The query language of Dashboards writes a range as the only {@code should} clause of a query. */
-    private static Stream<Query> requiredClauses(BoolQuery bool) {
-        return bool.getShouldCount() == 1 && bool.getMustCount() + bool.getFilterCount() + bool.getMustNotCount() == 0
-                ? Stream.of(bool.getShould(0))
-                : Stream.concat(bool.getMustList().stream(), bool.getFilterList().stream());
+    private static Stream<Query> requiredRanges(BoolQuery bool) {
+        if (bool.getShouldCount() == 0 || bool.getMustCount() + bool.getFilterCount() + bool.getMustNotCount() > 0) {
+            return Stream.concat(bool.getMustList().stream(), bool.getFilterList().stream())
+                    .flatMap(CanMatchPhase::requiredRanges);
+        }
+        List<Query> alternatives = bool.getShouldList().stream()
+                .map(CanMatchPhase::allRequiredRanges)
+                .takeWhile(each -> each.getBool().getFilterCount() > 0)
+                .toList();
+        return alternatives.size() < bool.getShouldCount()
+                ? Stream.empty()
+                : Stream.of(Query.newBuilder()
+                        .setBool(BoolQuery.newBuilder().addAllShould(alternatives))
+                        .build());
     }
 
     /** Only a shard knows the effect of other operators than AND, because it leaves out the clauses without tokens. */

@@ -93,6 +93,23 @@ public final class QueryPhase {
     /** @param onArrival gets the response of each node at once, on the thread that receives it */
     PendingResult<Results> start(
             SearchPlan plan, Deadline deadline, TrackedRequest tracked, BiConsumer<NodeGroup, NodeResponse> onArrival) {
+        return send(plan, deadline, tracked, onArrival, false);
+    }
+
+    /**
+     * Asks only whether each shard may have a match. It answers from the time ranges of all its documents and fields,
+     * unless the user is restricted: hidden values must not affect a response.
+     */
+    PendingResult<Results> probe(SearchPlan plan, Deadline deadline, TrackedRequest tracked) {
+        return send(plan, deadline, tracked, (_, _) -> {}, true);
+    }
+
+    private PendingResult<Results> send(
+            SearchPlan plan,
+            Deadline deadline,
+            TrackedRequest tracked,
+            BiConsumer<NodeGroup, NodeResponse> onArrival,
+            boolean isProbe) {
         List<ByteString> requests = plan.encodedRequests();
         long shape =
                 requests.isEmpty() ? 0 : RequestShape.hash(ShardSearchRequest.getDescriptor(), requests.getFirst());
@@ -102,12 +119,14 @@ public final class QueryPhase {
                 || (plan.body().getShard().getAggregationsCount() == 0 && plan.hasOneShardPerNode());
         ShardFanOut<ShardQueryResult> fanOut = new ShardFanOut<>(
                 group -> {
+                    ShardSearchRequest search = plan.requests().get(group.variant());
                     NodeQueryRequest.Builder request = request(plan, group, requests, deadline)
+                            .setCanMatch(isProbe && search.getRestriction().isEmpty())
                             .setShape(shape)
                             .setMayCombine(
                                     aggregations.onCall(group) && client.featureLevel() >= FeatureLevels.VERSION_1_1)
                             .setIsAlone(client.isIdle(group.node()));
-                    addHitWindow(plan.requests().get(group.variant()), request);
+                    addHitWindow(search, request);
                     NodeCall<NodeResponse> call = client.query(group.node(), request.build(), group.hasOtherCopies());
                     var _ = call.response().thenAccept(response -> onArrival.accept(group, response));
                     return plan.request().cancellation().add(call);
@@ -161,7 +180,6 @@ public final class QueryPhase {
                 .setTimeoutMillis(deadline.shardMillis())
                 .setScriptMillis(Deadline.UNLIMITED.toMillis())
                 .setKeepAliveMillis(plan.body().getPitKeepAliveMillis())
-                .setCanMatch(CanMatchPhase.isProbe(plan.requests().get(group.variant())))
                 .setOnlySuggests(SearchBodyParser.onlySuggests(plan.body().getShard()))
                 .addAllStatsGroups(plan.body().getStatsGroupsList());
         Boolean cache = plan.request().options().requestCache();
