@@ -213,7 +213,7 @@ final class SqlEndpoint implements RestEndpoint {
                 .writeObjectPropertyStart("error")
                 .writeStringProperty(
                         "reason",
-                        code.status() == 400
+                        code.status() == 400 && code != ErrorCode.TASK_CANCELLED
                                 ? "Invalid " + language + " query"
                                 : "The " + language + " query has failed")
                 .writeStringProperty("details", failure.getMessage())
