@@ -132,6 +132,19 @@ differences:
     body: {"size": 0, "aggs": {"a": {"terms": {"field": "tag"}, "aggs": {"best": {"top_hits": {"size": 5, "_source": false}}}}}}
     shows: {at: /aggregations/a/buckets/0/best/hits/hits/2/_id, opensearch: "1", diagon: "0"}
 
+  order-of-equal-sort-values:
+    case: The order of hits of several shards with equal values of a sorted number or date
+    opensearch: by the least or greatest value in each shard, also of documents that do not match
+    diagon: by shard
+    why: chance
+    index:
+      settings: {"number_of_shards": 2}
+      mapping: {"n": {"type": "long"}}
+      documents: [{"n": 3}, {"n": 3}, {"n": 3}, {"n": 3}, {"n": 1}]
+    request: POST /order-of-equal-sort-values/_search
+    body: {"query": {"term": {"n": 3}}, "sort": "n"}
+    shows: {at: /hits/hits/0/_id, opensearch: "0", diagon: "1"}
+
   background-of-significant-terms:
     case: Background of `significant_terms` without a `background_filter`
     opensearch: also has deleted and nested documents
