@@ -69,9 +69,10 @@ final class AnswerCheck {
             ((ObjectNode) hit).set("_id", hit.at("/_source/trace/id")).remove("_index");
         }
         // A percentile errs by a share of the ranks, and the sizes of the lines grow exponentially with their rank.
+        // A host has few lines, whose sizes have gaps. So the tolerance is about 8 % of the ranks.
         for (JsonNode percentiles : answer.findValues("values")) {
-            percentiles.forEachEntry(
-                    (percent, value) -> ((ObjectNode) percentiles).put(percent, Math.log(100 + value.asDouble())));
+            percentiles.forEachEntry((percent, value) ->
+                    ((ObjectNode) percentiles).put(percent, 5 + Math.log10(100 + value.asDouble())));
         }
         return answer;
     }
