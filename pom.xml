@@ -19,6 +19,7 @@
   <modules>
     <module>testing/kit</module>
     <module>libraries/protocol</module>
+    <module>libraries/workers</module>
     <module>libraries/node</module>
     <module>libraries/dates</module>
     <module>libraries/scripts</module>
@@ -155,6 +156,11 @@
       <dependency>
         <groupId>io.diagon</groupId>
         <artifactId>diagon-scripts</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.diagon</groupId>
+        <artifactId>diagon-workers</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -16,6 +16,10 @@
       <groupId>io.diagon</groupId>
       <artifactId>diagon-dsl</artifactId>
     </dependency>
+    <dependency>
+      <groupId>io.diagon</groupId>
+      <artifactId>diagon-workers</artifactId>
+    </dependency>
     <!-- Ingest processors: grok, dissect, user_agent and html_strip -->
     <dependency>
       <groupId>org.opensearch</groupId>

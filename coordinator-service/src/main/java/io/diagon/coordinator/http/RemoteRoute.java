@@ -75,7 +75,7 @@ public record RemoteRoute(RemoteClusters clusters, String path, Action action, H
     /** A short call ends before its response begins, so that the audit log has its refusals. */
     private RestResponse serve(RestRequest request) {
         Future<RemoteResponse> work =
-                CurrentUser.virtualThreads().submit(Trace.current().bound(() -> answerOrFailure(request)));
+                CurrentUser.threadPerTask().submit(Trace.current().bound(() -> answerOrFailure(request)));
         ByteString heartbeat = RemoteResponse.newBuilder()
                 .setFeatureLevel(clusters.featureLevel())
                 .build()

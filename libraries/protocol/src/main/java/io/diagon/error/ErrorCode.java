@@ -104,7 +104,9 @@ public enum ErrorCode {
     QUERY_PHASE_EXECUTION(78, "query_phase_execution_exception", 500, false),
     /** No address of a remote cluster answers. */
     CONNECT_TRANSPORT(79, "connect_transport_exception", 500, true),
-    NO_SUCH_REMOTE_CLUSTER(80, "no_such_remote_cluster_exception", 404, false);
+    NO_SUCH_REMOTE_CLUSTER(80, "no_such_remote_cluster_exception", 404, false),
+    /** A worker has ended during the request, which was not to blame. A write may have been applied. */
+    WORKER_UNAVAILABLE(81, "node_closed_exception", 503, false);
 
     private static final ErrorCode[] BY_NUMBER = new ErrorCode[128];
 

@@ -32,14 +32,15 @@ public final class CurrentUser {
         }
     }
 
-    /** Returns a task that works for the current user on any thread. */
+    /** Returns a task that works for the current user and {@link RequestScope} on any thread. */
     public static Runnable bound(Runnable task) {
         String name = name();
-        return () -> run(name, task);
+        RequestScope scope = RequestScope.current();
+        return () -> run(name, () -> scope.run(task));
     }
 
-    /** Runs each task on a new virtual thread, for the user who has submitted it. */
-    public static ExecutorService virtualThreads() {
-        return Executors.newThreadPerTaskExecutor(task -> Thread.ofVirtual().unstarted(bound(task)));
+    /** Runs each task on a new thread that may block, for the user and the request that have submitted it. */
+    public static ExecutorService threadPerTask() {
+        return Executors.newThreadPerTaskExecutor(task -> RequestScope.current().newThread(bound(task)));
     }
 }

@@ -3,12 +3,13 @@ package io.diagon.script;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.FairExecutor;
+import io.diagon.memory.RequestScope;
 import io.diagon.memory.ThreadPoolStats;
 import io.diagon.script.sandbox.Sandbox;
 import io.diagon.script.sandbox.SandboxThread;
 import java.time.Duration;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BooleanSupplier;
@@ -49,12 +50,13 @@ public final class ScriptThreads implements AutoCloseable {
      */
     public <T> T call(Function<Scripts, T> task) {
         BooleanSupplier isOverdue = Sandbox.after(maxTime);
-        Future<T> running;
+        RequestScope request = RequestScope.current();
+        FutureTask<T> running = new FutureTask<>(() -> Sandbox.until(isOverdue, () -> {
+            Sandbox.checkDeadline();
+            return task.apply(scripts);
+        }));
         try {
-            running = threads.submit(() -> Sandbox.until(isOverdue, () -> {
-                Sandbox.checkDeadline();
-                return task.apply(scripts);
-            }));
+            threads.execute(() -> request.run(running));
         } catch (RejectedExecutionException full) {
             rejected.increment();
             throw new SearchException(

@@ -127,7 +127,7 @@ final class ByQueryRun {
             }
         };
         List<Future<?>> running = new ArrayList<>();
-        try (ExecutorService threads = CurrentUser.virtualThreads()) {
+        try (ExecutorService threads = CurrentUser.threadPerTask()) {
             for (int i = 0; i < threads(); i++) {
                 running.add(threads.submit(worker));
             }

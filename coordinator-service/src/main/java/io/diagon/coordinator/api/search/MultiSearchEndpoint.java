@@ -48,7 +48,7 @@ class MultiSearchEndpoint implements RestEndpoint {
     private final Searches searches;
     private final TaskRegistry tasks;
     private final SearchTemplates templates;
-    private final ExecutorService executor = CurrentUser.virtualThreads();
+    private final ExecutorService executor = CurrentUser.threadPerTask();
 
     MultiSearchEndpoint(
             Searches searches, TaskRegistry tasks, SearchTemplates templates, CrossClusterSearches clusters) {

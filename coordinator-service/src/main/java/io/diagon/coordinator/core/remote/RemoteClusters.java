@@ -57,7 +57,7 @@ public final class RemoteClusters implements AutoCloseable {
     private final Supplier<ClusterState> state;
     private final Collection<RemoteLogin> logins;
     private final Map<String, RemoteAddress> addresses = new ConcurrentHashMap<>();
-    private final ExecutorService threads = CurrentUser.virtualThreads();
+    private final ExecutorService threads = CurrentUser.threadPerTask();
 
     public RemoteClusters(Supplier<ClusterState> state, Collection<RemoteLogin> logins) {
         this.state = state;

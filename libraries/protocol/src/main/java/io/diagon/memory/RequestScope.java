@@ -1,0 +1,51 @@
+package io.diagon.memory;
+
+/**
+ * The request for which a thread works, as the process supervises it. This class is the scope of work that nobody
+ * supervises. {@link CurrentUser#bound} carries a scope to another thread. Thread-safe.
+ */
+public class RequestScope {
+    private static final RequestScope NONE = new RequestScope();
+    private static final ScopedValue<RequestScope> CURRENT = ScopedValue.newInstance();
+
+    protected RequestScope() {}
+
+    /** The scope of the calling thread. */
+    public static RequestScope current() {
+        return CURRENT.orElse(NONE);
+    }
+
+    /** Runs the work on this thread, as a part of the request. */
+    public void run(Runnable work) {
+        if (equals(current())) {
+            work.run();
+        } else {
+            ScopedValue.where(CURRENT, this).run(work);
+        }
+    }
+
+    /** Creates a thread that may block. The caller must start it. */
+    public Thread newThread(Runnable work) {
+        return Thread.ofVirtual().unstarted(work);
+    }
+
+    /** Whether this process does only small work for the request. */
+    public boolean isInFront() {
+        return false;
+    }
+
+    /** Precedes open-ended work. In the front of a coordinator it throws, and the request starts again in a worker. */
+    public void requireWorker() {}
+
+    /** Precedes a change of documents or of the cluster. The request cannot start again afterwards. */
+    public void beforeChange() {}
+
+    /** Long loops call this. It throws if the supervisor has cancelled the request, and so spares the worker. */
+    public void checkCancelled() {}
+
+    /** Work in batches calls this for each one, so the deadline applies to a batch. */
+    public void renewDeadline() {}
+
+    /** Lets the work go on when its client goes. Only the supervisor's limits then run the given action. */
+    public void detach(Runnable cancel) {}
+}

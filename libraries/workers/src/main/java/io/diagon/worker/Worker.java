@@ -1,0 +1,130 @@
+package io.diagon.worker;
+
+import com.google.common.io.MoreFiles;
+import io.diagon.error.GrpcFailures;
+import io.diagon.error.SearchException;
+import io.diagon.memory.CurrentUser;
+import io.diagon.protocol.worker.CallHeader;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Objects;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The side of the child process. Each connection of the node has a platform thread, and one call at a time. */
+public final class Worker {
+    static final String SOCKET_PROPERTY = "diagon.worker-socket";
+    private static final Logger LOG = LoggerFactory.getLogger(Worker.class);
+    private static final int MAX_HEADER_BYTES = 1 << 20;
+
+    private final Watchdog watchdog;
+
+    /** Answers the calls. Thread-safe. */
+    @FunctionalInterface
+    public interface Handler {
+        /** The node gets an exception of this method instead of its next frame. */
+        void handle(WorkerTask task, FrameSocket socket) throws IOException;
+    }
+
+    private Worker(Watchdog watchdog) {
+        this.watchdog = watchdog;
+    }
+
+    /** The first step of the main method. From now on, the process ends with its node. */
+    public static Worker start() throws IOException {
+        Worker worker = new Worker(new Watchdog(new StatusFile(socket())));
+        Thread.ofPlatform().name("worker-input").daemon().start(worker::readInput);
+        Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
+            if (failure instanceof OutOfMemoryError) {
+                worker.watchdog.haltForMemory();
+            }
+            LOG.error("a thread has failed [{}]", thread.getName(), failure);
+            if (thread.getName().equals("main")) {
+                Runtime.getRuntime().halt(1);
+            }
+        });
+        try {
+            Files.writeString(Path.of("/proc/self/oom_score_adj"), "1000");
+        } catch (IOException _) {
+            // Without memory, the kernel then chooses between the node and its worker by their sizes.
+        }
+        return worker;
+    }
+
+    private static Path socket() {
+        return Path.of(System.getProperty(SOCKET_PROPERTY));
+    }
+
+    /** See {@link Supervisor#directory}. */
+    public Path directory() {
+        return Objects.requireNonNull(socket().getParent());
+    }
+
+    /** Counts the workers that the supervisor has started, from 1. */
+    public int number() {
+        return Integer.parseInt(socket().getFileName().toString());
+    }
+
+    /** Takes calls until the process ends. */
+    public void serve(Handler handler) throws IOException {
+        try (var _ = FrameSocket.listen(
+                socket(), Thread.ofPlatform().name("request-", 0).daemon().factory(), socket -> {
+                    while (answer(CallHeader.parseFrom(socket.receive(MAX_HEADER_BYTES)), handler, socket)) {}
+                    // The node may still send, and reads the failure only afterwards.
+                    socket.discardInput();
+                })) {
+            watchdog.run();
+        }
+    }
+
+    /** Returns whether the socket can take another call. */
+    private boolean answer(CallHeader header, Handler handler, FrameSocket socket) throws IOException {
+        WorkerTask task = new WorkerTask(header, watchdog);
+        try {
+            CurrentUser.run(
+                    header.getUser(),
+                    () -> task.run(() -> {
+                        watchdog.awaitTurn(task);
+                        try {
+                            handler.handle(task, socket);
+                        } catch (IOException lost) {
+                            throw new UncheckedIOException(lost);
+                        }
+                    }));
+            return true;
+        } catch (RuntimeException | Error failure) {
+            Throwable cause = task.explain(failure);
+            if (cause instanceof UncheckedIOException lost) {
+                throw lost.getCause();
+            }
+            socket.fail(new SearchException(GrpcFailures.toFailure(cause)));
+            return false;
+        }
+    }
+
+    /** The kernel closes the pipe when the node ends, also by SIGKILL. */
+    private void readInput() {
+        try (DataInputStream in = new DataInputStream(System.in)) {
+            while (true) {
+                watchdog.cancel(in.readLong(), CancelReason.valueOf(in.readUTF()));
+            }
+        } catch (IOException ended) {
+            delete(directory());
+        } catch (OutOfMemoryError full) {
+            watchdog.haltForMemory();
+        } finally {
+            Runtime.getRuntime().halt(0);
+        }
+    }
+
+    static void delete(Path directory) {
+        try {
+            MoreFiles.deleteRecursively(directory);
+        } catch (IOException _) {
+            // Another worker was faster.
+        }
+    }
+}

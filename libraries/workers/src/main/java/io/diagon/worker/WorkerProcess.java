@@ -1,0 +1,158 @@
+package io.diagon.worker;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.BlockingDeque;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingDeque;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/** One life of a worker, as its node sees it. The worker ends when its input does. Thread-safe. */
+public final class WorkerProcess {
+    private static final int MAX_IDLE_SOCKETS = 16;
+    private static final Duration START_POLL = Duration.ofMillis(10);
+    /** A process closes its sockets before it has returned its memory. */
+    private static final Duration EXIT_TIME = Duration.ofSeconds(5);
+
+    private final Path path;
+    private final StatusFile status;
+    private final Process process;
+    private final BlockingDeque<FrameSocket> idle = new LinkedBlockingDeque<>(MAX_IDLE_SOCKETS);
+    /** A write to a pipe blocks the carrier of a virtual thread. */
+    private final ThreadPoolExecutor input = new ThreadPoolExecutor(
+            0,
+            1,
+            1,
+            TimeUnit.MINUTES,
+            new LinkedBlockingQueue<>(),
+            Thread.ofPlatform().name("worker-input").daemon().factory());
+
+    private final AtomicInteger holds = new AtomicInteger();
+    private volatile long lastUseNanos = System.nanoTime();
+    private long seenHeartbeats;
+    private int silentChecks;
+
+    WorkerProcess(WorkerCommand command, Path path, long heapBytes) throws IOException {
+        this.path = path;
+        this.status = new StatusFile(path);
+        ProcessBuilder builder = new ProcessBuilder(command.words(path, heapBytes)).redirectErrorStream(true);
+        builder.environment().keySet().removeAll(Set.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"));
+        this.process = builder.start();
+        Thread.ofPlatform().name("worker-output").daemon().start(this::copyOutput);
+    }
+
+    /** Whole lines keep the logs of the processes apart. The buffer bounds a line. */
+    private void copyOutput() {
+        byte[] line = new byte[64 << 10];
+        int length = 0;
+        try (InputStream output = process.getInputStream()) {
+            for (int next = output.read(); next >= 0; next = output.read()) {
+                line[length++] = (byte) next;
+                if (next == '\n' || length == line.length) {
+                    System.out.write(line, 0, length);
+                    length = 0;
+                }
+            }
+        } catch (IOException _) {
+            // The worker was killed.
+        }
+    }
+
+    /** The process id. */
+    public long pid() {
+        return process.pid();
+    }
+
+    /** Completes when the process has ended. */
+    public CompletableFuture<?> onExit() {
+        return process.onExit();
+    }
+
+    /** The worker does not count as idle until the result has run once. */
+    public Runnable hold() {
+        holds.incrementAndGet();
+        return () -> {
+            lastUseNanos = System.nanoTime();
+            holds.decrementAndGet();
+        };
+    }
+
+    boolean isIdleFor(Duration time) {
+        return holds.get() == 0 && System.nanoTime() - lastUseNanos > time.toNanos();
+    }
+
+    boolean isAlive() {
+        return process.isAlive();
+    }
+
+    boolean hasStarted() {
+        return status.heartbeats() > 0;
+    }
+
+    StatusFile status() {
+        return status;
+    }
+
+    /** How many calls of this method in a row have found no heartbeat. A pause of the node does not count so. */
+    int countSilentChecks() {
+        silentChecks = status.heartbeats() == seenHeartbeats ? silentChecks + 1 : 0;
+        seenHeartbeats = status.heartbeats();
+        return silentChecks;
+    }
+
+    /** Waits until the worker has started, and runs the check meanwhile. */
+    FrameSocket connect(Runnable check) throws IOException {
+        while (!hasStarted() && isAlive()) {
+            check.run();
+            Uninterruptibles.sleepUninterruptibly(START_POLL);
+        }
+        FrameSocket socket = idle.pollLast();
+        return socket == null ? FrameSocket.connect(path) : socket;
+    }
+
+    void reuse(FrameSocket socket) {
+        if (socket.isOpen() && (!idle.offerLast(socket) || !isAlive())) {
+            socket.close();
+        }
+    }
+
+    /** Does not block. */
+    void cancel(long call, CancelReason reason) {
+        input.execute(() -> {
+            try {
+                DataOutputStream out = new DataOutputStream(process.getOutputStream());
+                out.writeLong(call);
+                out.writeUTF(reason.name());
+                out.flush();
+            } catch (IOException _) {
+                // The call has ended with its worker.
+            }
+        });
+    }
+
+    /** After a socket has failed: whether the end of the process is the cause. */
+    boolean awaitExit() {
+        try {
+            return process.waitFor(EXIT_TIME);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            return false;
+        }
+    }
+
+    /** Kills the process if it runs, and frees its sockets and files. */
+    void destroy() {
+        process.toHandle().destroyForcibly();
+        idle.forEach(FrameSocket::close);
+        path.toFile().delete();
+        StatusFile.beside(path).toFile().delete();
+    }
+}

@@ -1,0 +1,186 @@
+package io.diagon.worker;
+
+import com.google.common.base.Throwables;
+import com.sun.management.ThreadMXBean;
+import io.diagon.error.SearchException;
+import io.diagon.memory.RequestScope;
+import io.diagon.protocol.worker.CallHeader;
+import java.lang.management.ManagementFactory;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A call inside its worker. It lives while a thread works for it, so also after its answer. Its threads are platform
+ * threads, because the JVM counts CPU time and allocated bytes only for those. Thread-safe.
+ */
+public final class WorkerTask extends RequestScope {
+    private static final ThreadMXBean COUNTERS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+    private final CallHeader header;
+    private final long ownerKey;
+    private final Watchdog watchdog;
+    private final CompletableFuture<CancelReason> cancelled = new CompletableFuture<>();
+    private final List<Usage> threads = new ArrayList<>();
+    private volatile long deadlineNanos;
+    private volatile boolean isDetached;
+    private volatile @Nullable CancelReason reason;
+    private long cancelNanos;
+    private long cpuNanosAtCancel;
+    private long cpuNanos;
+    private long allocatedBytes;
+
+    /** The counters of one thread at the last reading. */
+    private final class Usage {
+        private final Thread thread = Thread.currentThread();
+        private long nanos = COUNTERS.getCurrentThreadCpuTime();
+        private long bytes = COUNTERS.getCurrentThreadAllocatedBytes();
+
+        void read() {
+            long nanosNow = COUNTERS.getThreadCpuTime(thread.threadId());
+            long bytesNow = COUNTERS.getThreadAllocatedBytes(thread.threadId());
+            cpuNanos += nanosNow - nanos;
+            allocatedBytes += bytesNow - bytes;
+            nanos = nanosNow;
+            bytes = bytesNow;
+        }
+    }
+
+    WorkerTask(CallHeader header, Watchdog watchdog) {
+        this.header = header;
+        this.ownerKey = StatusFile.keyOf(header.getOwner());
+        this.watchdog = watchdog;
+        this.deadlineNanos = System.nanoTime() + header.getLimitNanos() - header.getElapsedNanos();
+    }
+
+    @Override
+    public void run(Runnable work) {
+        if (equals(current())) {
+            work.run();
+            return;
+        }
+        Usage usage = new Usage();
+        synchronized (this) {
+            threads.add(usage);
+            watchdog.add(this);
+        }
+        try {
+            super.run(work);
+        } finally {
+            synchronized (this) {
+                usage.read();
+                threads.remove(usage);
+                if (threads.isEmpty()) {
+                    watchdog.remove(this);
+                }
+                var _ = Thread.interrupted(); // the next task of this thread is not cancelled
+            }
+        }
+    }
+
+    @Override
+    public Thread newThread(Runnable work) {
+        return Thread.ofPlatform().name("request-part").daemon().unstarted(work);
+    }
+
+    @Override
+    public void checkCancelled() {
+        CancelReason why = reason;
+        if (why != null) {
+            throw why.toException();
+        }
+    }
+
+    @Override
+    public void renewDeadline() {
+        deadlineNanos = System.nanoTime() + header.getLimitNanos();
+    }
+
+    @Override
+    public void detach(Runnable cancel) {
+        isDetached = true;
+        onCancel(cancel);
+    }
+
+    /** The action should make the work stop within a second. It may block. */
+    public void onCancel(Runnable action) {
+        var _ = cancelled.thenRunAsync(action, Thread::startVirtualThread);
+    }
+
+    /** Only the first reason counts. If the work goes on, the worker ends. */
+    public synchronized void cancel(CancelReason why) {
+        if (reason == null && !(isDetached && why == CancelReason.DISCONNECT)) {
+            cancelNanos = System.nanoTime();
+            cpuNanosAtCancel = cpuNanos;
+            reason = why;
+            cancelled.complete(why);
+        }
+    }
+
+    /** The error that the sender gets for a failure of the work. Ends the worker if its heap is full. */
+    public Throwable explain(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof OutOfMemoryError) {
+                watchdog.onOutOfMemory(this);
+                return CancelReason.MEMORY.toException();
+            }
+        }
+        CancelReason why = reason;
+        if (why != null) {
+            return why.toException();
+        }
+        return !(failure instanceof SearchException) && Throwables.getRootCause(failure) instanceof StackOverflowError
+                ? SearchException.invalid("request is nested too deeply")
+                : failure;
+    }
+
+    /** Reads the counters, and returns the CPU time since the last reading. */
+    synchronized long measure() {
+        long before = cpuNanos;
+        for (int i = 0; i < threads.size(); i++) { // an iterator may not fit into the heap
+            threads.get(i).read();
+        }
+        return cpuNanos - before;
+    }
+
+    synchronized void interrupt() {
+        threads.forEach(usage -> usage.thread.interrupt());
+    }
+
+    /** Of all its threads, at the last reading. */
+    public synchronized long cpuNanos() {
+        return cpuNanos;
+    }
+
+    /** Includes the garbage. */
+    public synchronized long allocatedBytes() {
+        return allocatedBytes;
+    }
+
+    /** 0 unless it is cancelled. */
+    synchronized long nanosSinceCancel() {
+        return reason == null ? 0 : System.nanoTime() - cancelNanos;
+    }
+
+    synchronized long cpuNanosSinceCancel() {
+        return reason == null ? 0 : cpuNanos - cpuNanosAtCancel;
+    }
+
+    boolean isLate() {
+        return System.nanoTime() - deadlineNanos > 0;
+    }
+
+    /** Null unless it is cancelled. */
+    public @Nullable CancelReason reason() {
+        return reason;
+    }
+
+    CallHeader header() {
+        return header;
+    }
+
+    long ownerKey() {
+        return ownerKey;
+    }
+}
