@@ -290,7 +290,7 @@ public final class RequestLogins implements RestSecurity {
 
         @Override
         public String user() {
-            return user.name();
+            return user.principal();
         }
 
         @Override
