@@ -31,6 +31,7 @@ import io.diagon.membership.LeaderClient;
 import io.diagon.membership.MasterAddresses;
 import io.diagon.membership.MasterVersions;
 import io.diagon.membership.Membership;
+import io.diagon.memory.Ledger;
 import io.diagon.protocol.cluster.HeartbeatRequest;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
@@ -71,6 +72,7 @@ public final class DataNode implements AutoCloseable {
     private final Storage storage;
     private final Lifecycle lifecycle;
     private final NodeApi api;
+    private final Ledger ledger = new Ledger();
     private final AppliedState state = new AppliedState();
     private final StateFile stateFile;
     private final DanglingIndices dangling;
@@ -137,7 +139,17 @@ public final class DataNode implements AutoCloseable {
         this.lifecycle = Lifecycle.of(
                 identity.id(), state, commands, membership::connected, connections, storage, pools, metrics);
         this.api = new NodeApi(
-                identity.id(), settings, state, pools, virtualThreads, storage, lifecycle, dangling, metrics, meters);
+                identity.id(),
+                ledger,
+                settings,
+                state,
+                pools,
+                virtualThreads,
+                storage,
+                lifecycle,
+                dangling,
+                metrics,
+                meters);
         this.shutdown = new NodeShutdown(
                 settings,
                 identity,
@@ -169,6 +181,11 @@ public final class DataNode implements AutoCloseable {
     /** The gRPC services and the metrics. */
     public NodeApi api() {
         return api;
+    }
+
+    /** Says who uses what on this node. */
+    public Ledger ledger() {
+        return ledger;
     }
 
     /** Sets the executors that run gRPC calls. */

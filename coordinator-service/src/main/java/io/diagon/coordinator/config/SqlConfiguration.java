@@ -1,5 +1,6 @@
 package io.diagon.coordinator.config;
 
+import io.diagon.memory.Ledger;
 import io.diagon.sql.spill.SpillDirectory;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -17,8 +18,9 @@ class SqlConfiguration {
     SpillDirectory spillDirectory(
             @Value("${diagon.sql.spill.directory:${diagon.path.data:data}/spill}") String path,
             @Value("${diagon.sql.spill.limit:10GB}") DataSize limit,
+            Ledger ledger,
             MeterRegistry meters) {
-        SpillDirectory directory = new SpillDirectory(Path.of(path), limit.toBytes());
+        SpillDirectory directory = new SpillDirectory(Path.of(path), limit.toBytes(), ledger);
         Gauge.builder("diagon.sql.spill.bytes", directory, SpillDirectory::usedBytes)
                 .description("disk space that running queries use")
                 .register(meters);

@@ -22,6 +22,7 @@ import io.diagon.ingest.pipeline.OperationStats;
 import io.diagon.ingest.processors.ProcessorFiles;
 import io.diagon.membership.MasterAddresses;
 import io.diagon.membership.MasterVersions;
+import io.diagon.memory.Ledger;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.script.ScriptThreads;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -50,8 +51,8 @@ class WriteConfiguration {
     }
 
     @Bean
-    TaskRegistry taskRegistry(Registration registration) {
-        return new TaskRegistry(registration.id());
+    TaskRegistry taskRegistry(Registration registration, Ledger ledger) {
+        return new TaskRegistry(registration.id(), ledger);
     }
 
     @Bean(initMethod = "start")

@@ -27,13 +27,13 @@ final class RequestBodies {
     private static final byte[] EMPTY = new byte[0];
 
     private final long maxBytes;
-    private final long maxInFlightBytes;
-    private final RequestBreaker breaker;
-    private final FairShare inFlight = new FairShare();
 
-    RequestBodies(long maxBytes, long maxInFlightBytes, RequestBreaker breaker) {
+    private final RequestBreaker breaker;
+    private final FairShare inFlight;
+
+    RequestBodies(long maxBytes, FairShare inFlight, RequestBreaker breaker) {
         this.maxBytes = maxBytes;
-        this.maxInFlightBytes = maxInFlightBytes;
+        this.inFlight = inFlight;
         this.breaker = breaker;
     }
 
@@ -116,11 +116,11 @@ final class RequestBodies {
         }
 
         private void reserve(long more) {
-            if (!inFlight.tryAcquire(memory.user(), more, maxInFlightBytes)) {
+            if (!inFlight.tryAcquire(memory.user(), more)) {
                 throw new SearchException(
                         ErrorCode.REJECTED_EXECUTION,
                         "rejected execution of coordinating operation: request bodies in work exceed the limit ["
-                                + maxInFlightBytes + " bytes]");
+                                + inFlight.limit() + " bytes]");
             }
             try {
                 memory.add(more, "<http_request>");
@@ -147,7 +147,8 @@ final class RequestBodies {
 
     /** The bodies of requests without a login, such as SAML responses. Their limits are small, and their own. */
     RequestBodies ofGuests() {
-        return new RequestBodies(Math.min(maxBytes, MAX_GUEST_BYTES), MAX_GUEST_IN_FLIGHT_BYTES, breaker);
+        return new RequestBodies(
+                Math.min(maxBytes, MAX_GUEST_BYTES), new FairShare(() -> MAX_GUEST_IN_FLIGHT_BYTES), breaker);
     }
 
     Body open(String user) {

@@ -2,6 +2,7 @@ package io.diagon.coordinator.http;
 
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.memory.BreakerLimit;
+import io.diagon.memory.Ledger;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.tracing.Tracing;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -41,6 +42,7 @@ class RestConfiguration {
             MeterRegistry meters,
             Tracing tracing,
             RequestBreaker breaker,
+            Ledger ledger,
             LoopResources loops,
             Cors cors,
             @Value("${management.endpoints.web.base-path:/actuator}") String managementPath,
@@ -51,7 +53,8 @@ class RestConfiguration {
             @Value("${diagon.http.read-timeout:20s}") Duration readTimeout) {
 
         long limit = (long) (Runtime.getRuntime().maxMemory() * BODY_SHARE);
-        RequestBodies bodies = new RequestBodies(maxContentLength.toBytes(), limit, breaker);
+        RequestBodies bodies = new RequestBodies(
+                maxContentLength.toBytes(), ledger.share(Ledger.Item.BODY_BYTES, () -> limit), breaker);
         Gauge.builder("diagon.rest.in.flight.bytes", bodies, RequestBodies::inFlightBytes)
                 .description("size of the request bodies in memory")
                 .register(meters);
@@ -69,10 +72,15 @@ class RestConfiguration {
     }
 
     @Bean
-    RequestBreaker requestBreaker(ClusterStateWatcher watcher, MeterRegistry meters) {
+    Ledger ledger() {
+        return new Ledger();
+    }
+
+    @Bean
+    RequestBreaker requestBreaker(Ledger ledger, ClusterStateWatcher watcher, MeterRegistry meters) {
         BreakerLimit limit =
                 new BreakerLimit(watcher::current, Runtime.getRuntime().maxMemory());
-        RequestBreaker breaker = new RequestBreaker(limit);
+        RequestBreaker breaker = new RequestBreaker(ledger, limit);
         Gauge.builder("diagon.request.breaker.bytes", breaker, RequestBreaker::usedBytes)
                 .description("heap memory that requests use")
                 .register(meters);

@@ -7,6 +7,7 @@ import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.cluster.PendingResult;
 import io.diagon.error.SearchException;
+import io.diagon.memory.FairShare;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.tracing.Tracing;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -109,7 +110,8 @@ class HttpConnectionTest {
                 (request, _) -> request.uri().equals("/stranger")
                         ? CompletableFuture.completedFuture(new Refused(Authenticator.unauthorized()))
                         : RestSecurity.Login.UNRESTRICTED,
-                new RequestBodies(MAX_BYTES, 10 * MAX_BYTES, new RequestBreaker(() -> MEMORY_BYTES)),
+                new RequestBodies(
+                        MAX_BYTES, new FairShare(() -> 10 * MAX_BYTES), new RequestBreaker(() -> MEMORY_BYTES)),
                 new ConnectionStats(),
                 new HttpConnections.Limits(10, MAX_HEAD_BYTES, Duration.ofHours(1), Duration.ofHours(1)),
                 "/actuator",

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.FairShare;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.testing.Suite;
 import io.netty.buffer.ByteBuf;
@@ -22,8 +23,8 @@ class RequestBodiesTest {
 
     private static final BodyDecoder GZIP = new BodyDecoder("gzip", ContentFormat.JSON);
 
-    private final RequestBodies bodies =
-            new RequestBodies(MAX_BYTES, 2 * MAX_BYTES + 1000, new RequestBreaker(() -> Long.MAX_VALUE));
+    private final RequestBodies bodies = new RequestBodies(
+            MAX_BYTES, new FairShare(() -> 2 * MAX_BYTES + 1000), new RequestBreaker(() -> Long.MAX_VALUE));
 
     private static byte[] gzip(byte[] body) throws IOException {
         ByteArrayOutputStream compressed = new ByteArrayOutputStream();

@@ -34,6 +34,7 @@ import io.diagon.datanode.lifecycle.replication.ReplicaSession;
 import io.diagon.datanode.storage.Storage;
 import io.diagon.datanode.storage.shard.ShardRegistry;
 import io.diagon.memory.BreakerLimit;
+import io.diagon.memory.Ledger;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.script.Scripts;
 import io.grpc.BindableService;
@@ -53,6 +54,7 @@ public final class NodeApi {
             BindableService dangling) {}
 
     private final ReaderLeases leases = new ReaderLeases(System::nanoTime);
+
     private final OpenReaders readers;
     private final RequestCache cache;
     private final ReplicationGrpcService replication;
@@ -65,6 +67,7 @@ public final class NodeApi {
 
     public NodeApi(
             String nodeId,
+            Ledger ledger,
             DataNodeSettings settings,
             AppliedState state,
             ThreadPools pools,
@@ -79,10 +82,11 @@ public final class NodeApi {
                 leases,
                 uuid -> state.current().indexByUuid(uuid).isPresent(),
                 limit -> limit.in(state.current().settings(), settings.limits().openReaders()),
-                System::nanoTime);
+                System::nanoTime,
+                ledger);
         this.cache = new RequestCache(settings.limits().requestCacheBytes());
 
-        IndexingPressure pressure = new IndexingPressure(settings.limits().writeBytes(), storage.diskSpace());
+        IndexingPressure pressure = new IndexingPressure(settings.limits().writeBytes(), storage.diskSpace(), ledger);
         MetricSources sources = new MetricSources(
                 settings.limits(),
                 storage.diskSpace(),
@@ -94,10 +98,12 @@ public final class NodeApi {
                 pools,
                 pressure,
                 new RequestBreaker(
+                        ledger,
                         new BreakerLimit(state::current, Runtime.getRuntime().maxMemory())),
                 cache,
                 leases,
-                readers);
+                readers,
+                ledger);
         ShardStatistics statistics = new ShardStatistics(cache);
         Scripts scripts = new Scripts(state::awaitVersion);
         NodeStatistics nodeStatistics = new NodeStatistics(sources, metrics.sampler(), scripts, storage.fileCache());
@@ -147,7 +153,8 @@ public final class NodeApi {
         this.streams = new CallStreams(write -> pools.write().executeBeside(write, virtualThreads));
         this.services = new Services(
                 streams.addTo(LargeRequests.charged(
-                        new ShardSearchGrpcService(queryPhase, fetch, shards, readers, breaker, metrics::slowLog),
+                        new ShardSearchGrpcService(
+                                queryPhase, fetch, shards, readers, breaker, ledger, metrics::slowLog),
                         breaker)),
                 streams.addTo(LargeRequests.charged(
                         new ShardWriteGrpcService(

@@ -70,6 +70,7 @@ public record RemoteCluster(
         return HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .sslContext(tls)
+                .executor(Thread::startVirtualThread)
                 .connectTimeout(connectTimeout)
                 .build();
     }

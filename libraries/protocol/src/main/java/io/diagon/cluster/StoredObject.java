@@ -109,6 +109,28 @@ public record StoredObject(String kind, String name, long revision, MessageLite 
         };
     }
 
+    /** The user and the group whose share of the cluster state the object uses; empty: none. */
+    public String owner() {
+        return switch (value) {
+            case IndexTemplate template -> template.getOwner();
+            case StoredCode code -> code.getOwner();
+            case Policy policy -> policy.getOwner();
+            default -> ((Resource) value).getOwner();
+        };
+    }
+
+    /** A copy with another {@link #owner}. */
+    public StoredObject withOwner(String owner) {
+        return of(
+                switch (value) {
+                    case IndexTemplate template ->
+                        template.toBuilder().setOwner(owner).build();
+                    case StoredCode code -> code.toBuilder().setOwner(owner).build();
+                    case Policy policy -> policy.toBuilder().setOwner(owner).build();
+                    default -> ((Resource) value).toBuilder().setOwner(owner).build();
+                });
+    }
+
     /** @param stateVersion a node with this version of the cluster state has the object */
     public ClusterRecord putRecord(long newRevision, long stateVersion) {
         ClusterRecord.Builder record = ClusterRecord.newBuilder();

@@ -12,13 +12,17 @@ import java.util.function.LongSupplier;
  */
 public final class RequestBreaker {
 
-    private final LongSupplier limit;
-    private final FairShare share = new FairShare();
+    private final FairShare share;
     private final LongAdder tripped = new LongAdder();
 
     /** @param limit the current limit in bytes; read at every reservation */
     public RequestBreaker(LongSupplier limit) {
-        this.limit = limit;
+        this.share = new FairShare(limit);
+    }
+
+    /** The breaker of a whole process. Groups have their shares of memory in it. */
+    public RequestBreaker(Ledger ledger, LongSupplier limit) {
+        this.share = ledger.share(Ledger.Item.REQUEST_BYTES, limit);
     }
 
     /** Starts counting memory of the {@link CurrentUser}. */
@@ -32,8 +36,8 @@ public final class RequestBreaker {
     }
 
     void add(String user, long bytes, String label) {
-        long most = limit.getAsLong();
-        if (!share.tryAcquire(user, bytes, most)) {
+        if (!share.tryAcquire(user, bytes)) {
+            long most = share.limit();
             tripped.increment();
             long wanted = share.used() + bytes;
             throw new SearchException(
@@ -57,7 +61,7 @@ public final class RequestBreaker {
 
     /** The limit for all users together. It may change between calls. */
     public long limitBytes() {
-        return limit.getAsLong();
+        return share.limit();
     }
 
     /** The number of rejected reservations. */

@@ -30,10 +30,15 @@ public record Sender(
         return of(CurrentUser.name());
     }
 
-    /** Reads a {@link #key}. The key of a user without a group is the user. */
+    /** A member of a group without shares. */
+    public static Sender inGroup(String user, String groupId) {
+        return new Sender(user, groupId, DEFAULT_CPU, 1, false, true);
+    }
+
+    /** Reads a {@link #key} or an {@link #owner}. The key of a user without a group is the user. */
     public static Sender of(String key) {
         if (!key.startsWith(SEPARATOR)) {
-            return new Sender(key, "", DEFAULT_CPU, 1, false, true);
+            return inGroup(key, "");
         }
         if (PARSED.size() > MAX_PARSED) {
             PARSED.clear();
@@ -43,6 +48,9 @@ public record Sender(
 
     private static Sender parse(String key) {
         String[] parts = key.split(SEPARATOR, 6);
+        if (parts[2].isEmpty()) {
+            return inGroup(parts[5], parts[1]);
+        }
         return new Sender(
                 parts[5],
                 parts[1],
@@ -59,6 +67,12 @@ public record Sender(
         }
         String flags = (isEnforced ? "e" : "") + (allowsScripts ? "s" : "");
         return String.join(SEPARATOR, "", groupId, Double.toString(cpu), Double.toString(memory), flags, user);
+    }
+
+    /** The key without the rules of the group. The {@link Ledger} counts by it, and the cluster state stores it. */
+    public String owner() {
+
+        return groupId.isEmpty() ? user : SEPARATOR + groupId + SEPARATOR.repeat(4) + user;
     }
 
     /** Identifies the holder of the shares: the workload group, or else the user. Empty: nobody. */

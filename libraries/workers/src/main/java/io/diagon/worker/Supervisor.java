@@ -6,6 +6,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
 import io.diagon.memory.FairShare;
+import io.diagon.memory.Ledger;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -43,7 +44,7 @@ public final class Supervisor implements AutoCloseable {
     private final WorkerCommand command;
     private final Slot shared;
     private final Slot quarantine;
-    private final FairShare calls = new FairShare();
+    private final FairShare calls;
     private final Cache<Long, CancelReason> blamed =
             CacheBuilder.newBuilder().expireAfterWrite(QUARANTINE_TIME).build();
     private final LongAdder failures = new LongAdder();
@@ -58,7 +59,8 @@ public final class Supervisor implements AutoCloseable {
      *
      * @param name of the kind of work, for logs and errors
      */
-    public Supervisor(String name, WorkerCommand command, long heapBytes, long quarantineHeapBytes) {
+    public Supervisor(String name, WorkerCommand command, long heapBytes, long quarantineHeapBytes, Ledger ledger) {
+        this.calls = ledger.share(Ledger.Item.WORKER_CALLS, () -> MAX_CALLS);
         this.name = name;
         this.command = command;
         this.shared = new Slot(heapBytes);
@@ -79,7 +81,7 @@ public final class Supervisor implements AutoCloseable {
      */
     public <T> T call(WorkerCall call, WorkerCall.Exchange<T> exchange) {
         String user = CurrentUser.name();
-        if (!calls.tryAcquire(user, 1, MAX_CALLS)) {
+        if (!calls.tryAcquire(user, 1)) {
             throw new SearchException(
                     ErrorCode.REJECTED_EXECUTION, "too many requests wait for a worker [" + name + "]");
         }

@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
+import io.diagon.memory.Ledger;
 import io.diagon.testing.Poll;
 import java.io.IOException;
 import java.time.Duration;
@@ -28,7 +29,7 @@ class SupervisorTest {
     private static final Duration LONG = Duration.ofMinutes(1);
     private static final WorkerCommand COMMAND = new WorkerCommand(null, Child.class.getName(), List.of());
 
-    private final Supervisor supervisor = new Supervisor("test", COMMAND, 64 << 20, 32 << 20);
+    private final Supervisor supervisor = new Supervisor("test", COMMAND, 64 << 20, 32 << 20, new Ledger());
 
     /** Does what the request names, and answers with its pid. */
     static final class Child {

@@ -9,6 +9,7 @@ import io.diagon.cluster.Snapshots;
 import io.diagon.cluster.Uploads;
 import io.diagon.error.SearchException;
 import io.diagon.master.state.Decision;
+import io.diagon.memory.StateSize;
 import io.diagon.protocol.cluster.ChangeIndexStateCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.ManageIndexCommand;
@@ -52,7 +53,7 @@ public final class IndexChanges {
                 throw Resize.illegalState(
                         "the mapping of [" + index.getName() + "] cannot change during an unfinished resize");
             }
-            addedBytes += StateLimits.heap(merged) - StateLimits.heap(index.getMapping());
+            addedBytes += StateSize.heap(merged) - StateSize.heap(index.getMapping());
             StateLimits.requireRoomToDecide(addedBytes);
             long version = index.getMappingVersion() + 1;
             // The new index of a split gets the same documents, so it needs the same fields.

@@ -1,77 +1,70 @@
 package io.diagon.master.index;
 
-import com.google.protobuf.MessageLite;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.StoredObject;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.master.allocation.AllocationSettings;
 import io.diagon.master.state.Decision;
+import io.diagon.memory.FairShare;
+import io.diagon.memory.Ledger;
+import io.diagon.memory.StateSize;
 import io.diagon.protocol.cluster.IndexMetadata;
-import io.diagon.protocol.cluster.IndexTemplate;
 import io.diagon.protocol.cluster.NodeRole;
-import io.diagon.protocol.mapping.FieldMapping;
-import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.record.ClusterRecord;
 import io.diagon.settings.ClusterSettings;
-import io.diagon.settings.IndexSettings;
 import io.diagon.settings.ShardRuleSettings;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 
 /**
  * Rejects changes that would make the cluster state too large: {@code cluster.max_state_size} and
  * {@code cluster.max_shards_per_node}. Every node holds the whole state, so one user could otherwise fill the heap of
- * all. A change that adds nothing passes even above a limit.
+ * all. Each owner gets a {@link FairShare}. A change that adds nothing passes even above a limit.
  *
  * <p>The totals follow the changes of the state, so a check does not look at unchanged indices. Used by the thread of
  * the command queue.
  */
 public final class StateLimits {
-    /** The heap of a parsed field and of a shard copy, without their texts. */
-    private static final int FIELD_BYTES = 250;
-
-    private static final int COPY_BYTES = 300;
+    private static final long MAX_CODE_BYTES = 16 << 20;
+    /** All indices without an owner have one share, when a user enlarges them. */
+    private static final String UNOWNED = "unowned";
     /** One record has them all. */
     private static final int MAX_REPOSITORIES = 1000;
 
     private final Supplier<Map<String, String>> configured;
     private final long heapBytes;
-    private final Map<String, Size> sizes = new HashMap<>();
-    private Size total = Size.NONE;
+    private final Map<String, Owned> byUuid = new HashMap<>();
+    private final Map<String, StateSize> byOwner = new HashMap<>();
     private String countedCluster = "";
     private long countedVersion;
 
-    /** @param bytes an estimate of the heap */
-    private record Size(long bytes, long openCopies) {
-        static final Size NONE = new Size(0, 0);
+    private record Owned(String owner, StateSize size) {
+        static final Owned NONE = new Owned(FairShare.NO_USER, StateSize.NONE);
 
-        static Size of(IndexMetadata index) {
-            long copies = index.getNumberOfShards()
-                            * (index.getNumberOfReplicas()
-                                    + IndexSettings.SEARCH_REPLICAS.in(index.getSettingsMap())
-                                    + 1L)
-                    - index.getNumberOfReplicas()
-                            * index.getUploadsMap().values().stream()
-                                    .filter(upload -> upload.getMark().getIdle())
-                                    .count();
-            return new Size(
-                    heap(index, index.getMapping()) + copies * COPY_BYTES + definitionOfShards(index),
-                    index.getState() == IndexMetadata.State.OPEN ? copies : 0);
+        static Owned of(IndexMetadata index) {
+            return new Owned(index.getOwner(), StateSize.of(index));
         }
 
-        Size plus(Size other) {
-            return new Size(bytes + other.bytes, openCopies + other.openCopies);
+        static Owned of(StoredObject object) {
+            return new Owned(object.owner(), StateSize.of(object));
         }
 
-        Size minus(Size other) {
-            return new Size(bytes - other.bytes, openCopies - other.openCopies);
+        void replace(Owned old, Map<String, StateSize> sums) {
+            add(sums, owner, size);
+            add(sums, old.owner, old.size.negated());
         }
+    }
+
+    private static void add(Map<String, StateSize> sums, String owner, StateSize size) {
+        sums.merge(owner, size, StateSize::plus);
+        sums.remove(owner, StateSize.NONE);
     }
 
     /** @param configured settings from the masters' configuration; settings in the cluster state override them */
@@ -83,36 +76,65 @@ public final class StateLimits {
     /**
      * Returns the decision if it stays within the limits, and passes {@link SettingChanges}.
      *
+     * @param isOfUser whether a user has sent the command
      * @throws SearchException VALIDATION otherwise
      */
-    public Decision check(ClusterState state, Decision decision) {
+    public Decision check(ClusterState state, Decision decision, boolean isOfUser) {
         count(state);
         AllocationSettings settings = AllocationSettings.of(state, configured.get());
         SettingChanges.check(state, settings, decision);
-        Size added = added(state, decision);
+        Map<String, StateSize> added = added(state, decision);
+        Map<String, StateSize> held = StateSize.ofObjects(state);
+        byOwner.forEach((owner, size) -> add(held, owner, size));
+        if (isOfUser) {
+            for (Map<String, StateSize> sums : List.of(held, added)) {
+                add(sums, UNOWNED, Objects.requireNonNullElse(sums.remove(FairShare.NO_USER), StateSize.NONE));
+            }
+        }
         long dataNodes = state.nodesWith(NodeRole.DATA).size();
         long maxCopies = dataNodes * settings.get(ClusterSettings.MAX_SHARDS_PER_NODE);
         if (settings.get(ShardRuleSettings.MAX_SHARDS) >= 0) {
             maxCopies = Math.min(maxCopies, settings.get(ShardRuleSettings.MAX_SHARDS));
         }
         // As in OpenSearch, indices may be created before the first data node joins.
-        if (added.openCopies > 0
-                && dataNodes > 0
-                && total.openCopies + added.openCopies > maxCopies
-                && !isExempt(decision, settings)) {
-            throw exceeded(
-                    "this action would add [" + added.openCopies + "] total shards, but this cluster currently has ["
-                            + total.openCopies + "]/[" + maxCopies + "] maximum shards open");
+        if (dataNodes > 0 && !isExempt(decision, settings)) {
+            require(Ledger.Item.SHARDS, maxCopies, held, added);
         }
-        long bytes =
-                total.bytes + state.objects().all().mapToLong(StateLimits::heap).sum();
-        long maxBytes = settings.get(ClusterSettings.MAX_STATE_SIZE).of(heapBytes);
-        if (added.bytes > 0 && bytes + added.bytes > maxBytes) {
-            throw exceeded(
-                    "this action would add [" + added.bytes + "] bytes to the cluster state, but it currently has ["
-                            + bytes + "]/[" + maxBytes + "] bytes of [" + ClusterSettings.MAX_STATE_SIZE.name() + "]");
-        }
+        require(Ledger.Item.CODE_BYTES, MAX_CODE_BYTES, held, added);
+        require(
+                Ledger.Item.STATE_BYTES,
+                settings.get(ClusterSettings.MAX_STATE_SIZE).of(heapBytes),
+                held,
+                added);
         return decision;
+    }
+
+    private static void require(
+            Ledger.Item item, long limit, Map<String, StateSize> held, Map<String, StateSize> added) {
+        if (added.values().stream().mapToLong(size -> size.amount(item)).sum() <= 0) {
+            return;
+        }
+        FairShare share = StateSize.enter(new Ledger(), item, limit, held);
+        String used = "[" + share.used() + "]/[" + limit + "]";
+        added.forEach((owner, size) -> share.add(owner, Math.min(0, size.amount(item))));
+        added.forEach((owner, size) -> {
+            long more = size.amount(item);
+            if (more > 0 && !share.tryAcquire(owner, more)) {
+                String adds = "this action would add [" + more + "] ";
+                String rule = FairShare.describeShare(owner);
+                throw switch (item) {
+                    case SHARDS ->
+                        exceeded(adds + "total shards, but this cluster currently has " + used + " maximum shards open"
+                                + rule);
+                    case CODE_BYTES ->
+                        SearchException.invalid("pipelines, scripts and functions would have more than [" + limit
+                                + "] bytes together" + rule);
+                    default ->
+                        exceeded(adds + "bytes to the cluster state, but it currently has " + used + " bytes of ["
+                                + ClusterSettings.MAX_STATE_SIZE.name() + "]" + rule);
+                };
+            }
+        });
     }
 
     private static boolean isExempt(Decision decision, AllocationSettings settings) {
@@ -125,28 +147,27 @@ public final class StateLimits {
     private void count(ClusterState state) {
         Set<String> changed = state.indicesChangedSince(countedCluster, countedVersion)
                 .orElseGet(() -> {
-                    Set<String> all = new HashSet<>(sizes.keySet());
+                    Set<String> all = new HashSet<>(byUuid.keySet());
                     all.addAll(state.table().byUuid().keySet());
                     return all;
                 });
         for (String uuid : changed) {
-            total = total.minus(Objects.requireNonNullElse(sizes.remove(uuid), Size.NONE));
-            state.indexByUuid(uuid).map(Size::of).ifPresent(size -> {
-                sizes.put(uuid, size);
-                total = total.plus(size);
-            });
+            Optional<Owned> index = state.indexByUuid(uuid).map(Owned::of);
+            index.orElse(Owned.NONE).replace(Objects.requireNonNullElse(byUuid.remove(uuid), Owned.NONE), byOwner);
+            index.ifPresent(owned -> byUuid.put(uuid, owned));
         }
         countedCluster = state.clusterUuid();
         countedVersion = state.version();
     }
 
-    private Size added(ClusterState state, Decision decision) {
-        Map<String, Size> after = new HashMap<>();
-        long definitions = 0;
+    /** By owner. */
+    private Map<String, StateSize> added(ClusterState state, Decision decision) {
+        Map<String, Owned> after = new HashMap<>();
+        Map<String, StateSize> added = new HashMap<>();
         for (ClusterRecord record : decision.records()) {
             switch (record.getKindCase()) {
-                case INDEX_PUT -> after.put(record.getIndexPut().getUuid(), Size.of(record.getIndexPut()));
-                case INDEX_REMOVED -> after.put(record.getIndexRemoved(), Size.NONE);
+                case INDEX_PUT -> after.put(record.getIndexPut().getUuid(), Owned.of(record.getIndexPut()));
+                case INDEX_REMOVED -> after.put(record.getIndexRemoved(), Owned.NONE);
 
                 case SNAPSHOTS_PUT -> {
                     if (record.getSnapshotsPut().getRepositoriesCount() > MAX_REPOSITORIES) {
@@ -156,43 +177,19 @@ public final class StateLimits {
                 default -> {
                     StoredObject object = StoredObject.changedBy(record);
                     if (object != null && !object.isRemovedBy(record)) {
-                        definitions += heap(object)
-                                - state.objects()
-                                        .replacedBy(object)
-                                        .map(StateLimits::heap)
-                                        .orElse(0L);
+                        Owned.of(object)
+                                .replace(
+                                        state.objects()
+                                                .replacedBy(object)
+                                                .map(Owned::of)
+                                                .orElse(Owned.NONE),
+                                        added);
                     }
                 }
             }
         }
-        Size added = new Size(definitions, 0);
-        for (Map.Entry<String, Size> index : after.entrySet()) {
-            added = added.plus(index.getValue()).minus(sizes.getOrDefault(index.getKey(), Size.NONE));
-        }
+        after.forEach((uuid, index) -> index.replace(byUuid.getOrDefault(uuid, Owned.NONE), added));
         return added;
-    }
-
-    private static long heap(StoredObject object) {
-        return heap(
-                object.value(),
-                object.value() instanceof IndexTemplate template
-                        ? template.getDefinition().getMapping()
-                        : IndexMapping.getDefaultInstance());
-    }
-
-    /**
-     * Each shard has the definition of its index in the memory of its engine. A quarter counts, since shards spread
-     * over the nodes.
-     */
-    private static long definitionOfShards(IndexMetadata index) {
-        return ((long) index.getMapping().getSerializedSize()
-                        + index.getAnalysis().getSerializedSize())
-                * (index.getNumberOfShards() - 1)
-                / 4;
-    }
-
-    static long heap(IndexMapping mapping) {
-        return heap(mapping, mapping);
     }
 
     /** Ends a decision on many indices that would fill the heap before {@link #check} sees it. */
@@ -200,19 +197,6 @@ public final class StateLimits {
         if (addedBytes > Runtime.getRuntime().maxMemory() / 4) {
             throw exceeded("this action would add more than [" + addedBytes + "] bytes to the cluster state");
         }
-    }
-
-    /** A node holds a text twice while it receives or stores the state. */
-    private static long heap(MessageLite message, IndexMapping mapping) {
-        return 2L * message.getSerializedSize() + FIELD_BYTES * fields(mapping.getPropertiesList());
-    }
-
-    private static long fields(List<FieldMapping> siblings) {
-        long count = siblings.size();
-        for (FieldMapping field : siblings) {
-            count += field.getFieldsCount() + fields(field.getPropertiesList());
-        }
-        return count;
     }
 
     private static SearchException exceeded(String reason) {

@@ -16,8 +16,6 @@ import java.util.Optional;
 
 /** Decides changes of stored objects. The coordinator or {@link TemplateChanges} has checked their definitions. */
 public final class StoredObjectChanges {
-    /** Every node holds the whole cluster state. */
-    private static final long MAX_BYTES_OF_ALL_CODE = 16 << 20;
 
     private static final int MAX_BYTES = 64 << 10;
 
@@ -36,15 +34,7 @@ public final class StoredObjectChanges {
             if (old.map(StoredObject::definition).equals(Optional.of(object.definition()))) {
                 return Decision.NOTHING;
             }
-            long others = state.objects()
-                            .all()
-                            .mapToLong(StoredObjectChanges::codeBytes)
-                            .sum()
-                    - old.map(StoredObjectChanges::codeBytes).orElse(0);
-            if (others + codeBytes(object) > MAX_BYTES_OF_ALL_CODE) {
-                throw invalid("pipelines, scripts and functions would have more than [" + MAX_BYTES_OF_ALL_CODE
-                        + "] bytes together");
-            }
+
         } else if (object.definition().size() > MAX_BYTES) {
             throw invalid("definition has more than [" + MAX_BYTES + "] bytes [" + object.name() + "]");
         }
@@ -88,9 +78,5 @@ public final class StoredObjectChanges {
 
     private static long storedRevision(ClusterState state, StoredObject object) {
         return state.objects().replacedBy(object).map(StoredObject::revision).orElse(0L);
-    }
-
-    private static int codeBytes(StoredObject object) {
-        return object.value() instanceof StoredCode code ? code.getSerializedSize() : 0;
     }
 }

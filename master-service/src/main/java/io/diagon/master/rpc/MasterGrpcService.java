@@ -20,6 +20,7 @@ import io.diagon.master.index.InPlaceSplit;
 import io.diagon.master.index.IndexChanges;
 import io.diagon.master.index.IndexCreation;
 import io.diagon.master.index.IndexDeletion;
+import io.diagon.master.index.Owners;
 import io.diagon.master.index.Resize;
 import io.diagon.master.index.Rollover;
 import io.diagon.master.index.ScanChanges;
@@ -227,7 +228,10 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
                 state = checked.execute(
                         UNLIMITED.contains(command.getKindCase())
                                 ? decider
-                                : before -> limits.check(before, decider.decide(before)),
+                                : before -> limits.check(
+                                        before,
+                                        Owners.assign(before, command, decider.decide(before)),
+                                        !command.getOwner().isEmpty()),
                         COMMAND_TIMEOUT);
             } catch (SearchException failure) {
                 if (failure.code() != ErrorCode.STALE_PRIMARY && failure.code() != ErrorCode.UNAVAILABLE_SHARDS) {

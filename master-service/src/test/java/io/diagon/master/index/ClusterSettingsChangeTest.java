@@ -64,7 +64,8 @@ class ClusterSettingsChangeTest {
                         old,
                         UpdateClusterSettingsCommand.newBuilder()
                                 .putPersistent(name, value)
-                                .build()));
+                                .build()),
+                false);
 
         set.accept(usual);
         assertThatThrownBy(() -> set.accept(other)).hasMessageContaining("finish the upgrade");

@@ -10,13 +10,11 @@ import io.diagon.coordinator.core.write.BulkExecutor.BulkItemResponse;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkOptions;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.memory.CurrentUser;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.common.Failure;
 import io.diagon.protocol.write.WriteResult.Outcome;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -25,8 +23,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -48,7 +44,7 @@ final class ByQueryRun {
     private static final long MAX_PAUSE_NANOS = TimeUnit.HOURS.toNanos(1);
 
     /** Further slices wait until one of these has ended. */
-    private static final int MAX_THREADS = 100;
+    private static final int MAX_THREADS = 32;
 
     /** How long the run waits for other copies when a node is lost. */
     private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -67,6 +63,7 @@ final class ByQueryRun {
     private final List<FailedWrite> failures = new CopyOnWriteArrayList<>();
     private final Set<String> writtenIndices = ConcurrentHashMap.newKeySet();
     private volatile boolean cancelled;
+    private volatile int threads = 1;
 
     /** @param id null, like the index: the documents are unknown */
     record FailedWrite(@Nullable String index, @Nullable String id, Failure cause) {}
@@ -101,15 +98,13 @@ final class ByQueryRun {
         }
     }
 
-    private int threads() {
-        return Math.min(options.slices(), MAX_THREADS);
-    }
-
     /** After a failure, the waiting slices do not start. */
     private void runSlices(DocumentSource source, DocumentSource.Readers readers, Task task) {
-        task.setThreads(threads());
+
         Queue<SliceProgress> waiting = new ConcurrentLinkedQueue<>(progress);
-        Runnable worker = () -> {
+        services.tasks().runInParallel(Math.min(options.slices(), MAX_THREADS), count -> {
+            threads = count;
+            task.setThreads(count);
             try {
                 for (SliceProgress next = waiting.poll(); next != null && failures.isEmpty(); next = waiting.poll()) {
                     SliceProgress slice = next;
@@ -125,20 +120,7 @@ final class ByQueryRun {
             } finally {
                 waiting.clear();
             }
-        };
-        List<Future<?>> running = new ArrayList<>();
-        try (ExecutorService threads = CurrentUser.threadPerTask()) {
-            for (int i = 0; i < threads(); i++) {
-                running.add(threads.submit(worker));
-            }
-        }
-        for (Future<?> slice : running) {
-            if (slice.state() == Future.State.FAILED) {
-                throw slice.exceptionNow() instanceof RuntimeException failure
-                        ? failure
-                        : new IllegalStateException(slice.exceptionNow());
-            }
-        }
+        });
     }
 
     /**
@@ -330,7 +312,7 @@ final class ByQueryRun {
     /** The time that one slice may take for this many documents at its rate. Waiting slices lend it theirs. */
     private long nanosFor(int documents, double perSecond) {
         return Math.min(MAX_PAUSE_NANOS, (long)
-                (documents / (perSecond * options.slices() / threads()) * TimeUnit.SECONDS.toNanos(1)));
+                (documents / (perSecond * options.slices() / threads) * TimeUnit.SECONDS.toNanos(1)));
     }
 
     private static void throttle(LongSupplier end, SliceProgress counts, Task task) {

@@ -74,8 +74,13 @@ final class RemoteHost {
     }
 
     /** The caller closes the client. */
-    RemoteCluster connect(RemoteCluster.Listener listener) {
+    RemoteCluster connect() {
         return new RemoteCluster(
-                RemoteCluster.connect(tls, connectTimeout), url, headers, socketTimeout, RETRY_TIME, listener);
+                RemoteCluster.connect(tls, connectTimeout),
+                url,
+                headers,
+                socketTimeout,
+                RETRY_TIME,
+                RemoteCluster.Listener.NONE);
     }
 }

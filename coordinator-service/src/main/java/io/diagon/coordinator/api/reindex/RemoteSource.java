@@ -62,7 +62,7 @@ record RemoteSource(RemoteHost host, List<String> indices, Json body) implements
     /** Those of all indices together. */
     @Override
     public int shards() {
-        try (RemoteCluster cluster = host.connect(RemoteCluster.Listener.NONE)) {
+        try (RemoteCluster cluster = host.connect()) {
             return translated(() -> cluster.countShards(path("_count")));
         }
     }
@@ -77,31 +77,40 @@ record RemoteSource(RemoteHost host, List<String> indices, Json body) implements
         return indices.stream().map(RemoteCluster::escape).collect(Collectors.joining(",", "/", "/" + endpoint));
     }
 
-    /** Each slice has its own scroll in the other cluster. */
+    /** Each slice has its own scroll in the other cluster. They share one client, because a client has a thread. */
     @Override
     public Readers open(Duration keepAlive, RequestMemory memory) {
-        return RemotePages::new;
+        RemoteCluster cluster = host.connect();
+        return new Readers() {
+            @Override
+            public Pages scroll(SliceProgress slice, Duration ofScroll, Task task, RequestMemory ofPage) {
+                return new RemotePages(cluster, slice, ofScroll, task, ofPage);
+            }
+
+            @Override
+            public void close() {
+                cluster.close();
+            }
+        };
     }
 
     private final class RemotePages implements Pages, RemoteCluster.Listener {
         private final Task task;
         private final SliceProgress counts;
-        private final RemoteCluster cluster;
+
         private final Scroll scroll;
         private volatile RequestMemory memory;
 
-        RemotePages(SliceProgress counts, Duration keepAlive, Task task, RequestMemory memory) {
+        RemotePages(RemoteCluster cluster, SliceProgress counts, Duration keepAlive, Task task, RequestMemory memory) {
             this.task = task;
             this.counts = counts;
             this.memory = memory;
-            this.cluster = host.connect(this);
-            try {
-                this.scroll = translated(() -> new Scroll(
-                        cluster, path("_search"), bodyOf(counts).toBytes().toByteArray(), keepAlive));
-            } catch (RuntimeException failure) {
-                cluster.close();
-                throw failure;
-            }
+
+            this.scroll = translated(() -> new Scroll(
+                    cluster.with(this),
+                    path("_search"),
+                    bodyOf(counts).toBytes().toByteArray(),
+                    keepAlive));
         }
 
         @Override
@@ -143,7 +152,6 @@ record RemoteSource(RemoteHost host, List<String> indices, Json body) implements
         @Override
         public void close() {
             scroll.close();
-            cluster.close();
         }
     }
 

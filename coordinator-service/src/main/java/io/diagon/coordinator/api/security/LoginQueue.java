@@ -10,7 +10,7 @@ final class LoginQueue implements AutoCloseable {
     private static final int CAPACITY = 128;
 
     private final ExecutorService threads;
-    private final FairShare byAddress = new FairShare();
+    private final FairShare byAddress = new FairShare(() -> CAPACITY);
 
     LoginQueue(String name, int threadCount) {
         threads = Passwords.threads(name, threadCount, CAPACITY);
@@ -18,7 +18,7 @@ final class LoginQueue implements AutoCloseable {
 
     /** The result fails with {@code TOO_MANY_LOGINS} if the address has used its share. */
     <T> CompletableFuture<T> submit(String address, Supplier<T> check) {
-        if (!byAddress.tryAcquire(address, 1, CAPACITY)) {
+        if (!byAddress.tryAcquire(address, 1)) {
             return CompletableFuture.failedFuture(Passwords.tooMany());
         }
         return CompletableFuture.supplyAsync(check, threads).whenComplete((_, _) -> byAddress.release(address, 1));

@@ -10,6 +10,8 @@ import io.diagon.coordinator.core.write.BulkExecutor.BulkItem;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkItemResponse;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkOptions;
 import io.diagon.error.SearchException;
+import io.diagon.memory.CurrentUser;
+import io.diagon.memory.FairShare;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.CreateIndexCommand;
@@ -43,7 +45,7 @@ public final class TaskResults {
     /** @param result a JSON object with the task and its response or error */
     public void store(String taskId, ByteString result) {
         if (!watcher.current().indices().containsKey(INDEX)) {
-            createIndex();
+            CurrentUser.run(FairShare.NO_USER, this::createIndex); // it serves all users
         }
         WriteOperation operation = WriteOperation.newBuilder()
                 .setType(WriteOperation.Type.INDEX)

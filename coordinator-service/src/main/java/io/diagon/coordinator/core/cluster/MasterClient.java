@@ -2,12 +2,14 @@ package io.diagon.coordinator.core.cluster;
 
 import com.google.protobuf.Message;
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.FeatureLevels;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.membership.LeaderClient;
 import io.diagon.membership.MasterAddresses;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
+import io.diagon.memory.Sender;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.CommandResponse;
 import io.diagon.protocol.cluster.MasterServiceGrpc.MasterServiceBlockingStub;
@@ -91,7 +93,10 @@ public final class MasterClient implements AutoCloseable {
             if (!command.hasRestore()) { // its indices come from a repository, and there may be any number of them
                 memory.add(2L * command.getSerializedSize() + VALUE_BYTES * values(command), "<cluster_command>");
             }
-            answer = leader.execute(command, limit, limit);
+            String owner = watcher.current().featureLevel() < FeatureLevels.VERSION_1_1
+                    ? ""
+                    : Sender.current().owner();
+            answer = leader.execute(command.toBuilder().setOwner(owner).build(), limit, limit);
         }
         if (answer.hasFailure()) {
             throw new SearchException(answer.getFailure());

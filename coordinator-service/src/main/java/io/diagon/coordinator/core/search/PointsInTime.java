@@ -110,6 +110,7 @@ public final class PointsInTime {
                                         .setKeepAliveMillis(keepAliveMillis)
                                         .setPointInTime(listed)
                                         .setEndsWithRequest(endsWithRequest)
+                                        .setUser(request.caller().memory().user())
                                         .addAllTargets(group.targets())
                                         .build(),
                                 group.hasOtherCopies())),

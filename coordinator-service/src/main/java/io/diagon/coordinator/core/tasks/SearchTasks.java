@@ -6,6 +6,7 @@ import io.diagon.coordinator.core.cluster.Cancellation;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.FairShare;
+import io.diagon.memory.Ledger;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.node.SearchStats;
 import io.diagon.settings.BackpressureSettings;
@@ -25,15 +26,15 @@ public final class SearchTasks implements AutoCloseable {
     private static final String ACTION = "indices:data/read/search";
 
     private final TaskRegistry tasks;
-    private final IntSupplier callsPerNode;
-    private final FairShare running = new FairShare();
+
+    private final FairShare running;
     private final SearchBackpressure backpressure;
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
             1, Thread.ofPlatform().name("diagon-backpressure").daemon().factory());
 
     /** @param callsPerNode the searches that may call one data node at a time. Users share them. */
     public SearchTasks(TaskRegistry tasks, Supplier<ClusterState> state, IntSupplier callsPerNode) {
-        this.callsPerNode = callsPerNode;
+        this.running = tasks.ledger().share(Ledger.Item.SEARCHES, callsPerNode::getAsInt);
         this.tasks = tasks;
         timer.setRemoveOnCancelPolicy(true);
         this.backpressure = new SearchBackpressure(
@@ -65,13 +66,13 @@ public final class SearchTasks implements AutoCloseable {
     public Task register(Supplier<String> description, RequestMemory memory, @Nullable Task parent) {
         String user = memory.user();
         if (!user.isEmpty() && parent == null) {
-            if (!running.tryAcquire(user, 1, callsPerNode.getAsInt())) {
-                throw new SearchException(
-                        ErrorCode.REJECTED_EXECUTION, "too many searches of the user are running [" + user + "]");
+            if (!running.tryAcquire(user, 1)) {
+                throw new SearchException(ErrorCode.REJECTED_EXECUTION, "too many searches of the user are running");
             }
             memory.onClose(() -> running.release(user, 1));
         }
         Task task = tasks.register(ACTION, description, memory, parent);
+        memory.onClose(() -> tasks.ledger().countSearch(user, task.isCancelled()));
         memory.onClose(() -> {
             backpressure.onHeapUsed(memory.totalBytes());
             backpressure.onCompleted();

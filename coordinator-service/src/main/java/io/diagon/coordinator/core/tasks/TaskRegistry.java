@@ -1,17 +1,23 @@
 package io.diagon.coordinator.core.tasks;
 
+import com.google.common.base.Throwables;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
+import io.diagon.memory.FairShare;
+import io.diagon.memory.Ledger;
 import io.diagon.memory.RequestMemory;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -22,15 +28,51 @@ import org.slf4j.MDC;
 public final class TaskRegistry {
     private static final Logger LOG = LoggerFactory.getLogger(TaskRegistry.class);
     private static final int MAX_BACKGROUND_TASKS = 100;
+    /** For the parts of all tasks. Each task also has the thread of its request. */
+    private static final int MAX_THREADS = 64;
 
     private final String node;
     private final AtomicLong lastNumber = new AtomicLong();
     private final Map<Long, Task> running = new ConcurrentHashMap<>();
-    private final Semaphore background = new Semaphore(MAX_BACKGROUND_TASKS);
+    private final Ledger ledger;
+    private final FairShare background;
+    private final FairShare threads;
 
     /** @param node the id of this coordinator */
-    public TaskRegistry(String node) {
+    public TaskRegistry(String node, Ledger ledger) {
         this.node = node;
+        this.ledger = ledger;
+        this.background = ledger.share(Ledger.Item.BACKGROUND_TASKS, () -> MAX_BACKGROUND_TASKS);
+        this.threads = ledger.share(Ledger.Item.THREADS, () -> MAX_THREADS);
+    }
+
+    Ledger ledger() {
+        return ledger;
+    }
+
+    /**
+     * Runs the work on this thread, and at the same time on the further threads that the user can get. Waits for all.
+     *
+     * @param wanted the most threads, with this one
+     * @param work gets the number of threads
+     */
+    public void runInParallel(int wanted, IntConsumer work) {
+        String user = CurrentUser.name();
+        int further = threads.acquireUpTo(user, wanted - 1);
+        List<Future<?>> started = new ArrayList<>();
+        try (ExecutorService executor = CurrentUser.threadPerTask()) {
+            for (int i = 0; i < further; i++) {
+                started.add(executor.submit(() -> work.accept(further + 1)));
+            }
+            work.accept(further + 1);
+        } finally {
+            threads.release(user, further);
+        }
+        for (Future<?> thread : started) {
+            if (thread.state() == Future.State.FAILED) {
+                Throwables.throwIfUnchecked(thread.exceptionNow());
+            }
+        }
     }
 
     /** The node id of this coordinator. */
@@ -50,10 +92,12 @@ public final class TaskRegistry {
 
     /** Starts a task and returns without waiting for it. */
     public Task start(String action, String description, Task.Status status, Consumer<Task> work) {
-        if (!background.tryAcquire()) {
+        String user = CurrentUser.name();
+        if (!background.tryAcquire(user, 1)) {
             throw new SearchException(
                     ErrorCode.REJECTED_EXECUTION,
-                    "too many tasks run in the background, the maximum is [" + MAX_BACKGROUND_TASKS + "]");
+                    "too many tasks run in the background, the maximum is [" + MAX_BACKGROUND_TASKS + "]"
+                            + FairShare.describeShare(user));
         }
         Task task = register(action, () -> description, status, null);
         Thread.ofVirtual().name("task-" + task.id()).start(CurrentUser.bound(() -> {
@@ -62,7 +106,7 @@ public final class TaskRegistry {
             } catch (RuntimeException failure) {
                 LOG.error("task failed [{}] [{}]", task.id(), action, failure);
             } finally {
-                background.release();
+                background.release(user, 1);
             }
         }));
         return task;

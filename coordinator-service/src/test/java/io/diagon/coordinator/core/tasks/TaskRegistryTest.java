@@ -2,12 +2,13 @@ package io.diagon.coordinator.core.tasks;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.memory.Ledger;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
 import org.junit.jupiter.api.Test;
 
 class TaskRegistryTest {
-    private final TaskRegistry tasks = new TaskRegistry("node");
+    private final TaskRegistry tasks = new TaskRegistry("node", new Ledger());
 
     @Test
     void aRequestIsATaskUntilItIsAnswered() {

@@ -12,6 +12,7 @@ import io.diagon.datanode.storage.quarantine.CrashLoopDetector;
 import io.diagon.datanode.storage.shard.EngineProvider;
 import io.diagon.datanode.storage.shard.ShardRegistry;
 import io.diagon.datanode.storage.shard.ShardStore;
+import io.diagon.memory.Ledger;
 import io.diagon.memory.RequestBreaker;
 
 /** The parts of the node that its metrics are read from. */
@@ -28,4 +29,5 @@ public record MetricSources(
         RequestBreaker breaker,
         RequestCache cache,
         ReaderLeases leases,
-        OpenReaders readers) {}
+        OpenReaders readers,
+        Ledger ledger) {}

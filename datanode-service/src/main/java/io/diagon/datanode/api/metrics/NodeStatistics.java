@@ -9,6 +9,7 @@ import io.diagon.protocol.shard.CorruptionMarker;
 import io.diagon.protocol.shard.JvmAndHost;
 import io.diagon.protocol.shard.NodeSample;
 import io.diagon.protocol.shard.UncleanShutdown;
+import io.diagon.protocol.shard.WorkloadUsage;
 import io.diagon.script.Scripts;
 import java.util.Collection;
 import java.util.List;
@@ -95,5 +96,10 @@ public final class NodeStatistics {
                 .setDiskTotalBytes(disk.totalBytes())
                 .setDiskFreeBytes(disk.freeBytes())
                 .build();
+    }
+
+    /** The entries of the ledger. */
+    public List<WorkloadUsage> workloads() {
+        return sources.ledger().usage();
     }
 }

@@ -212,6 +212,9 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
     public void stats(NodeStatsRequest request, StreamObserver<NodeStats> observer) {
         Calls.answer(observer, () -> {
             NodeStats.Builder stats = NodeStats.newBuilder();
+            if (request.getOnlyWorkloads()) {
+                return stats.addAllWorkloads(nodeStatistics.workloads()).build();
+            }
             if (request.hasHotThreads()) {
                 return stats.setHotThreads(HotThreads.describe(request.getHotThreads()))
                         .build();

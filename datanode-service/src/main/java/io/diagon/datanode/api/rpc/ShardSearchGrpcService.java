@@ -7,8 +7,10 @@ import io.diagon.datanode.api.search.OpenReaders;
 import io.diagon.datanode.api.search.QueryPhase;
 import io.diagon.datanode.storage.shard.IndexShard;
 import io.diagon.datanode.storage.shard.ShardRegistry;
+import io.diagon.engine.Cancellation;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
+import io.diagon.memory.Ledger;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.protocol.node.CloseReadersRequest;
 import io.diagon.protocol.node.CloseReadersResponse;
@@ -38,6 +40,7 @@ public final class ShardSearchGrpcService extends ShardSearchServiceGrpc.ShardSe
     private final ShardRegistry shards;
     private final OpenReaders readers;
     private final RequestBreaker breaker;
+    private final Ledger ledger;
     private final Supplier<SlowLogEntries> slowLog;
 
     public ShardSearchGrpcService(
@@ -46,6 +49,7 @@ public final class ShardSearchGrpcService extends ShardSearchServiceGrpc.ShardSe
             ShardRegistry shards,
             OpenReaders readers,
             RequestBreaker breaker,
+            Ledger ledger,
             Supplier<SlowLogEntries> slowLog) {
         this.slowLog = slowLog;
         this.query = query;
@@ -53,17 +57,22 @@ public final class ShardSearchGrpcService extends ShardSearchServiceGrpc.ShardSe
         this.shards = shards;
         this.readers = readers;
         this.breaker = breaker;
+        this.ledger = ledger;
     }
 
     @Override
     public void query(NodeQueryRequest request, StreamObserver<NodeResponse> observer) {
         long arrival = System.nanoTime();
+        Cancellation cancellation = Calls.cancellation();
         Calls.answerLater(
                 observer,
                 breaker,
                 request,
                 request.getUser(),
-                memory -> query.query(request, arrival, Calls.cancellation(), memory));
+                memory -> query.query(request, arrival, cancellation, memory).thenApply(response -> {
+                    ledger.countSearch(request.getUser(), cancellation.cancelled());
+                    return response;
+                }));
     }
 
     @Override

@@ -7,6 +7,8 @@ import io.diagon.datanode.storage.shard.ShardCounters;
 import io.diagon.datanode.storage.shard.ShardRegistry;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.FairShare;
+import io.diagon.memory.Ledger;
 import io.diagon.protocol.node.ListReadersResponse;
 import io.diagon.protocol.node.NodeQueryRequest;
 import io.diagon.protocol.node.OpenReadersRequest;
@@ -22,7 +24,6 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
@@ -55,9 +56,9 @@ public final class OpenReaders {
 
     private final ReaderLeases leases;
     private final Predicate<String> indexExists;
-    private final ToIntFunction<Setting<Integer>> limits;
-    private final AtomicInteger requestReaders = new AtomicInteger();
-    private final Map<Kind, AtomicInteger> counts = new ConcurrentHashMap<>();
+    private final FairShare requestReaders;
+    private final FairShare scrolls;
+    private final FairShare pointsInTime;
 
     private final LongSupplier nanoTime;
     private final Map<String, OpenReader> readers = new ConcurrentHashMap<>();
@@ -70,10 +71,14 @@ public final class OpenReaders {
             ReaderLeases leases,
             Predicate<String> indexExists,
             ToIntFunction<Setting<Integer>> limits,
-            LongSupplier nanoTime) {
+            LongSupplier nanoTime,
+            Ledger ledger) {
         this.indexExists = indexExists;
         this.leases = leases;
-        this.limits = limits;
+        this.requestReaders = ledger.share(Ledger.Item.QUERY_READERS, () -> MAX_REQUEST_READERS);
+        this.scrolls = ledger.share(Ledger.Item.SCROLLS, () -> limits.applyAsInt(Kind.SCROLL.limit()));
+        this.pointsInTime =
+                ledger.share(Ledger.Item.POINTS_IN_TIME, () -> limits.applyAsInt(Kind.POINT_IN_TIME.limit()));
         this.nanoTime = nanoTime;
     }
 
@@ -83,7 +88,7 @@ public final class OpenReaders {
         private final boolean mayWait;
         private final int ordinal;
         private final ByteString pointInTime;
-        private final AtomicInteger count;
+        private final Runnable release;
         private volatile ByteString scrollPosition = ByteString.EMPTY;
         private final long opened;
         private long keepAliveNanos;
@@ -94,7 +99,7 @@ public final class OpenReaders {
                 ReaderLeases.Lease lease,
                 int ordinal,
                 ByteString pointInTime,
-                AtomicInteger count,
+                Runnable release,
                 long keepAliveNanos,
                 long now) {
             this.shard = shard;
@@ -102,7 +107,7 @@ public final class OpenReaders {
             this.mayWait = shard.remote().mayWait();
             this.ordinal = ordinal;
             this.pointInTime = pointInTime;
-            this.count = count;
+            this.release = release;
             this.keepAliveNanos = keepAliveNanos;
             this.opened = now;
             this.expiry = now + keepAliveNanos;
@@ -141,17 +146,18 @@ public final class OpenReaders {
     public String open(IndexShard shard, int ordinal, OpenReadersRequest request) {
         ReaderLeases.Lease lease = leases.current(shard);
         Kind kind = Kind.of(request.getPointInTime());
-        int limit = request.getEndsWithRequest() ? MAX_REQUEST_READERS : limit(kind);
-        AtomicInteger count = request.getEndsWithRequest() ? requestReaders : count(kind);
-        if (count.getAndUpdate(open -> open < limit ? open + 1 : open) >= limit) {
+        FairShare share = request.getEndsWithRequest() ? requestReaders : share(kind);
+        String user = request.getUser();
+        if (!share.tryAcquire(user, 1)) {
+            String limit = "[" + share.limit() + "]" + FairShare.describeShare(user);
             lease.close();
             throw new SearchException(
                     ErrorCode.REJECTED_EXECUTION,
                     request.getEndsWithRequest()
-                            ? "the running queries have too many readers on a node [" + limit + "]"
+                            ? "the running queries have too many readers on a node " + limit
                             : "Trying to create too many " + (kind == Kind.SCROLL ? "scroll" : "Point In Time")
-                                    + " contexts. Must be less than or equal to: [" + limit
-                                    + "]. This limit can be set by changing the ["
+                                    + " contexts. Must be less than or equal to: " + limit
+                                    + ". This limit can be set by changing the ["
                                     + kind.limit().name() + "] setting.");
         }
         String id = UUID.randomUUID().toString();
@@ -162,7 +168,7 @@ public final class OpenReaders {
                         lease,
                         ordinal,
                         request.getPointInTime(),
-                        count,
+                        () -> share.release(user, 1),
                         Math.max(1, request.getKeepAliveMillis()) * 1_000_000L,
                         nanoTime.getAsLong()));
         counter(shard, request.getPointInTime()).begin(1);
@@ -257,7 +263,7 @@ public final class OpenReaders {
         for (String id : ids) {
             OpenReader reader = readers.remove(id);
             if (reader != null) {
-                reader.count.decrementAndGet();
+                reader.release.run();
                 reader.lease.close();
                 ShardCounters.Operation counter = counter(reader.shard, reader.pointInTime);
                 counter.end(1);
@@ -313,15 +319,15 @@ public final class OpenReaders {
 
     /** How many shard readers of this kind may be open. */
     public int limit(Kind kind) {
-        return limits.applyAsInt(kind.limit());
+        return (int) share(kind).limit();
     }
 
     /** The number of open shard readers of this kind. */
     public int size(Kind kind) {
-        return count(kind).get();
+        return (int) share(kind).used();
     }
 
-    private AtomicInteger count(Kind kind) {
-        return counts.computeIfAbsent(kind, _ -> new AtomicInteger());
+    private FairShare share(Kind kind) {
+        return kind == Kind.SCROLL ? scrolls : pointsInTime;
     }
 }

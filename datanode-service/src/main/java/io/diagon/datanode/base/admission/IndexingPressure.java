@@ -5,18 +5,19 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
 import io.diagon.memory.FairShare;
+import io.diagon.memory.Ledger;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Limits the bytes of write requests that are in memory at the same time. */
 public final class IndexingPressure {
-    private final long limitBytes;
+
     private final DiskSpace diskSpace;
-    private final FairShare inFlight = new FairShare();
+    private final FairShare inFlight;
     private final LongAdder total = new LongAdder();
     private final LongAdder rejected = new LongAdder();
 
-    public IndexingPressure(long limitBytes, DiskSpace diskSpace) {
-        this.limitBytes = limitBytes;
+    public IndexingPressure(long limitBytes, DiskSpace diskSpace, Ledger ledger) {
+        this.inFlight = ledger.share(Ledger.Item.WRITE_BYTES, () -> limitBytes);
         this.diskSpace = diskSpace;
     }
 
@@ -33,12 +34,12 @@ public final class IndexingPressure {
     public Permit acquire(long bytes) {
         diskSpace.requireFree(bytes);
         String user = CurrentUser.name();
-        if (!inFlight.tryAcquireOrAlone(user, bytes, limitBytes)) {
+        if (!inFlight.tryAcquireOrAlone(user, bytes)) {
             rejected.increment();
             throw new SearchException(
                     ErrorCode.REJECTED_EXECUTION,
                     "rejected execution of write, bytes in flight [" + inFlight.used() + "], bytes of the request ["
-                            + bytes + "], limit [" + limitBytes + "]");
+                            + bytes + "], limit [" + limitBytes() + "]");
         }
         total.add(bytes);
         return () -> inFlight.release(user, bytes);
@@ -51,7 +52,7 @@ public final class IndexingPressure {
 
     /** The limit for all running writes together. A request that runs alone may exceed it. */
     public long limitBytes() {
-        return limitBytes;
+        return inFlight.limit();
     }
 
     /** The bytes of all accepted requests since the start. */

@@ -2,6 +2,9 @@ package io.diagon.datanode.base.admission;
 
 import com.google.protobuf.ByteString;
 import io.diagon.engine.NativeScripts;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.memory.Sender;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.script.Scripts;
 import io.diagon.script.sandbox.Sandbox;
@@ -18,6 +21,12 @@ public record ScriptPool(WorkerPool threads, Scripts scripts) {
 
     /** Makes a call of the engine that runs scripts. The caller is a thread of this pool. */
     public ByteString host(ShardId shard, BooleanSupplier isOverdue, Supplier<ByteString> call) {
+        Sender sender = Sender.current();
+        if (!sender.allowsScripts()) {
+            throw new SearchException(
+                    ErrorCode.FORBIDDEN,
+                    "the workload group forbids scripts that read fields [" + sender.groupId() + "]");
+        }
         return Sandbox.until(isOverdue, () -> {
             Sandbox.checkDeadline();
             return NativeScripts.with(new ShardScripts(scripts, shard), call);

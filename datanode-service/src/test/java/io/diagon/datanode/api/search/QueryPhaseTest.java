@@ -16,6 +16,7 @@ import io.diagon.datanode.storage.shard.ShardObserver;
 import io.diagon.datanode.storage.shard.ShardRegistry;
 import io.diagon.engine.Cancellation;
 import io.diagon.error.ErrorCode;
+import io.diagon.memory.Ledger;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.node.NodeFetchRequest;
@@ -51,7 +52,7 @@ class QueryPhaseTest {
     private final FakeEngine engine = new FakeEngine();
     private final ShardRegistry shards = new ShardRegistry();
     private final ReaderLeases leases = new ReaderLeases(clock::get);
-    private final OpenReaders readers = new OpenReaders(leases, _ -> true, _ -> 2, clock::get);
+    private final OpenReaders readers = new OpenReaders(leases, _ -> true, _ -> 2, clock::get, new Ledger());
     private final WorkerPool pool = new WorkerPool("search", 1, 1);
     private final ShortTasks shortTasks = new ShortTasks();
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);

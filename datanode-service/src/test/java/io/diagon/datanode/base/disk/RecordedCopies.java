@@ -20,6 +20,7 @@ import io.diagon.datanode.storage.shard.ShardObserver;
 import io.diagon.datanode.storage.shard.ShardRegistry;
 import io.diagon.datanode.storage.shard.ShardStore;
 import io.diagon.files.DurableFiles;
+import io.diagon.memory.Ledger;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.protocol.cache.CachedFiles;
 import io.diagon.protocol.cluster.ClusterStateMessage;
@@ -104,7 +105,7 @@ final class RecordedCopies implements AutoCloseable {
                 groups,
                 pool,
                 new ScriptPool(WorkerPool.sandboxed("script", 1, 10), new Scripts(_ -> ClusterState.UNKNOWN)),
-                new IndexingPressure(Long.MAX_VALUE, diskSpace),
+                new IndexingPressure(Long.MAX_VALUE, diskSpace, new Ledger()),
                 new RequestBreaker(() -> Long.MAX_VALUE),
                 writes,
                 ShardObserver.NONE,

@@ -3,6 +3,7 @@ package io.diagon.sql.spill;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.FairShare;
+import io.diagon.memory.Ledger;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -16,14 +17,14 @@ import java.util.concurrent.atomic.LongAdder;
 /** The bounded disk space that the queries of one coordinator share. Thread-safe. */
 public final class SpillDirectory {
     private final Path path;
-    private final long limit;
-    private final FairShare share = new FairShare();
+
+    private final FairShare share;
     private final LongAdder written = new LongAdder();
 
     /** @param path the first query that spills creates it */
-    public SpillDirectory(Path path, long limitBytes) {
+    public SpillDirectory(Path path, long limitBytes, Ledger ledger) {
         this.path = path;
-        this.limit = limitBytes;
+        this.share = ledger.share(Ledger.Item.SPILL_BYTES, () -> limitBytes);
     }
 
     /** The JDK unlinks such a file as it opens it. So the kernel frees its space even if the process is killed. */
@@ -39,11 +40,11 @@ public final class SpillDirectory {
     }
 
     void acquire(String user, long bytes) {
-        if (!share.tryAcquire(user, bytes, limit)) {
+        if (!share.tryAcquire(user, bytes)) {
             throw new SearchException(
                     ErrorCode.CIRCUIT_BREAKING,
                     "the spill directory is full: queries need more bytes than [diagon.sql.spill.limit] allows"
-                            + (user.isEmpty() ? "" : " for one user") + " [" + limit + "]");
+                            + (user.isEmpty() ? "" : " for one user") + " [" + share.limit() + "]");
         }
     }
 
@@ -62,7 +63,7 @@ public final class SpillDirectory {
 
     /** The limit of {@link #usedBytes}. */
     public long limitBytes() {
-        return limit;
+        return share.limit();
     }
 
     /** Since the start of the process. */

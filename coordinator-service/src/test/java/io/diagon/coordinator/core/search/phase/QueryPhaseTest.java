@@ -35,6 +35,7 @@ import io.diagon.coordinator.core.tasks.SearchTasks;
 import io.diagon.coordinator.core.tasks.TaskRegistry;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.Ledger;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.protocol.aggregation.PartialAggregation;
 import io.diagon.protocol.cluster.ClusterStateMessage;
@@ -359,7 +360,7 @@ class QueryPhaseTest {
                 .withDefaults(Map.of("search.cancel_after_time_interval", "1ms"))
                 .cancelAfter();
         node("a").behaviour = Behaviour.HANG;
-        try (SearchTasks tasks = new SearchTasks(new TaskRegistry("own"), () -> current, () -> 1)) {
+        try (SearchTasks tasks = new SearchTasks(new TaskRegistry("own", new Ledger()), () -> current, () -> 1)) {
             Searches searches = new Searches(
                     () -> current, null, null, null, service(() -> current), null, null, tasks, (_, _) -> {});
 
