@@ -106,10 +106,10 @@ differences:
       "docs": [{"_source": {"agent": "Mozilla/5.0 (X11; Linux x86_64; rv:109.0) Gecko/20100101 Firefox/118.0"}}]}
     shows: {at: /docs/0/doc/_source/user_agent/version, opensearch: "118.0.", diagon: "118.0"}
 
-  cpu-time-of-backpressure:
-    case: '`search_backpressure.search_task.cpu_time_millis_threshold`'
-    opensearch: CPU time of the coordinator
-    diagon: time that the data nodes have worked for the search
+  search-backpressure:
+    case: '`search_backpressure.mode: enforced`'
+    opensearch: an overloaded node cancels its most expensive searches
+    diagon: no effect; long searches get a low priority, and groups share CPU and memory
     why: engine
     no_request: depends on the load of the machine
 

@@ -55,9 +55,9 @@ class WriteConfiguration {
         return new TaskRegistry(registration.id(), ledger);
     }
 
-    @Bean(initMethod = "start")
-    SearchTasks searchTasks(TaskRegistry tasks, ClusterStateWatcher watcher, NodeClient client) {
-        return new SearchTasks(tasks, watcher::current, client::concurrentCalls);
+    @Bean
+    SearchTasks searchTasks(TaskRegistry tasks, NodeClient client) {
+        return new SearchTasks(tasks, client::concurrentCalls);
     }
 
     @Bean

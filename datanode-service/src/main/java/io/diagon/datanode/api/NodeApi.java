@@ -122,15 +122,7 @@ public final class NodeApi {
         ShortTasks shortTasks = new ShortTasks();
 
         ScriptPool searchScripts = new ScriptPool(pools.searchScript(), scripts);
-        this.queryPhase = new QueryPhase(
-                shards,
-                pools.search(),
-                searchScripts,
-                shortTasks,
-                readers,
-                cache,
-                metrics,
-                () -> state.current().settings());
+        this.queryPhase = new QueryPhase(shards, pools.search(), searchScripts, shortTasks, readers, cache, metrics);
         this.replication = new ReplicationGrpcService(
                 closed -> new ReplicaSession(shards, pools.verify(), storage.diskSpace(), closed),
                 storage.fileCache()::files,
@@ -214,7 +206,6 @@ public final class NodeApi {
         readers.closeExpired();
         leases.closeExpired();
         cache.removeClosedShards();
-        queryPhase.cancelExpensive();
     }
 
     /** Ends the streams from primaries and coordinators, for which a server that stops would wait. */

@@ -227,7 +227,9 @@ public final class ClusterSettings {
     static {
         ALL.addAll(RequestSettings.ALL);
         ALL.addAll(ShardRuleSettings.ALL);
-        BackpressureSettings.all().forEach(setting -> ALL.add(setting, "of search backpressure, as in OpenSearch"));
+        BackpressureSettings.all()
+                .forEach(setting ->
+                        ALL.add(setting, "no effect; see [overload](failure-behaviour.md#a-node-is-overloaded)"));
         TopQuerySettings.all().forEach(setting -> ALL.add(setting, "see [top queries](../guides/insights.md)"));
         ALL.addAll(QuerySettings.ALL);
         ALL.addAll(PolicySettings.OF_CLUSTER);

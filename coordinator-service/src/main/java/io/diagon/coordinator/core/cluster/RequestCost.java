@@ -9,14 +9,14 @@ import java.util.function.Supplier;
 
 /** The work that data nodes have done for a search so far, and the time of its phases. Thread-safe. */
 public final class RequestCost {
-    private long engineNanos;
+
     private final LongSummaryStatistics cpuNanos = new LongSummaryStatistics();
     private final LongSummaryStatistics allocatedBytes = new LongSummaryStatistics();
     private final Map<TimedPhase, Long> phaseNanos = new EnumMap<>(TimedPhase.class);
 
-    /** Adds the engine time, the CPU time and the allocated bytes that the shard reports. */
+    /** Adds the CPU time and the allocated bytes that the shard reports. */
     public synchronized void add(ShardResult shard) {
-        engineNanos += shard.getTookNanos();
+
         cpuNanos.accept(shard.getCpuNanos());
         allocatedBytes.accept(shard.getAllocatedBytes());
     }
@@ -32,11 +32,6 @@ public final class RequestCost {
         T result = work.get();
         add(phase, System.nanoTime() - start);
         return result;
-    }
-
-    /** The sum of the elapsed times of the shards. */
-    public synchronized long engineNanos() {
-        return engineNanos;
     }
 
     /** The CPU time of all engine threads, summed over the shards that have responded. */

@@ -1,7 +1,5 @@
 package io.diagon.coordinator.core.tasks;
 
-import io.diagon.backpressure.SearchBackpressure;
-import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.cluster.Cancellation;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -9,53 +7,32 @@ import io.diagon.memory.FairShare;
 import io.diagon.memory.Ledger;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.node.SearchStats;
-import io.diagon.settings.BackpressureSettings;
 import java.time.Duration;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
-/** The searches of clients on this coordinator, with search backpressure. Thread-safe. */
+/** The searches of clients on this coordinator. Thread-safe. */
 public final class SearchTasks implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(SearchTasks.class);
+
     private static final String ACTION = "indices:data/read/search";
 
     private final TaskRegistry tasks;
 
     private final FairShare running;
-    private final SearchBackpressure backpressure;
+    private final LongAdder completed = new LongAdder();
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(
-            1, Thread.ofPlatform().name("diagon-backpressure").daemon().factory());
+            1, Thread.ofPlatform().name("diagon-search-timeouts").daemon().factory());
 
     /** @param callsPerNode the searches that may call one data node at a time. Users share them. */
-    public SearchTasks(TaskRegistry tasks, Supplier<ClusterState> state, IntSupplier callsPerNode) {
+    public SearchTasks(TaskRegistry tasks,  IntSupplier callsPerNode) {
         this.running = tasks.ledger().share(Ledger.Item.SEARCHES, callsPerNode::getAsInt);
         this.tasks = tasks;
         timer.setRemoveOnCancelPolicy(true);
-        this.backpressure = new SearchBackpressure(
-                BackpressureSettings.SEARCH_TASK,
-                () -> state.get().settings(),
-                () -> tasks.all().stream()
-                        .filter(task -> task.action().equals(ACTION))
-                        .toList());
-    }
-
-    /** Runs search backpressure once a second in the background. */
-    public void start() {
-        var _ = timer.scheduleWithFixedDelay(this::cancelExpensive, 1, 1, TimeUnit.SECONDS);
-    }
-
-    private void cancelExpensive() {
-        try {
-            backpressure.run();
-        } catch (RuntimeException failure) {
-            LOG.error("search backpressure failed", failure);
-        }
     }
 
     /**
@@ -73,10 +50,7 @@ public final class SearchTasks implements AutoCloseable {
         }
         Task task = tasks.register(ACTION, description, memory, parent);
         memory.onClose(() -> tasks.ledger().countSearch(user, task.isCancelled()));
-        memory.onClose(() -> {
-            backpressure.onHeapUsed(memory.totalBytes());
-            backpressure.onCompleted();
-        });
+        memory.onClose(completed::increment);
         return task;
     }
 
@@ -91,9 +65,9 @@ public final class SearchTasks implements AutoCloseable {
         return tasks.register("indices:data/read/scroll", () -> "scrollId[" + scrollId + "]", memory, parent);
     }
 
-    /** The statistics of search backpressure on this coordinator. */
+    /** Counts the searches of clients. */
     public SearchStats stats() {
-        return backpressure.stats();
+        return SearchStats.newBuilder().setCompleted(completed.sum()).build();
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.diagon.coordinator.core.tasks;
 
-import io.diagon.backpressure.RunningSearch;
 import io.diagon.coordinator.core.cluster.Cancellation;
 import io.diagon.coordinator.core.cluster.RequestCost;
 import io.diagon.dsl.json.JsonMembers;
@@ -18,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
 /** An operation that runs on this coordinator. Thread-safe. */
-public final class Task implements RunningSearch {
+public final class Task {
     /** The action of recoveries. */
     public static final String RECOVERY = "internal:index/shard/recovery/start_recovery";
 
@@ -103,28 +102,12 @@ public final class Task implements RunningSearch {
         return action;
     }
 
-    @Override
-    public long elapsedMillis() {
+    private long elapsedMillis() {
         return System.currentTimeMillis() - startMillis;
     }
 
-    /**
-     * The time that data nodes have worked for the operation. There is no CPU time, because Java does not measure that
-     * of virtual threads.
-     */
-    @Override
-    public long cpuMillis() {
-        return TimeUnit.NANOSECONDS.toMillis(cancellation.cost().engineNanos());
-    }
-
-    @Override
-    public long heapBytes() {
+    private long heapBytes() {
         return memory.stream().mapToLong(RequestMemory::bytes).sum();
-    }
-
-    @Override
-    public void cancel(String reason) {
-        cancellation.cancel();
     }
 
     /** Changes the rate. Returns false if the operation is not {@link Throttled}. */

@@ -1,7 +1,6 @@
 package io.diagon.datanode.api.search;
 
 import com.google.protobuf.ByteString;
-import io.diagon.backpressure.SearchBackpressure;
 import io.diagon.cluster.ShardKey;
 import io.diagon.datanode.base.admission.ResponseMemory;
 import io.diagon.datanode.base.admission.ScriptPool;
@@ -29,17 +28,14 @@ import io.diagon.protocol.node.ShardResult;
 import io.diagon.protocol.node.ShardTarget;
 import io.diagon.protocol.search.ShardSearchResponse;
 import io.diagon.protocol.shard.EngineStats;
-import io.diagon.settings.BackpressureSettings;
 import io.diagon.tracing.Trace;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -73,10 +69,8 @@ public final class QueryPhase {
     private final OpenReaders readers;
     private final RequestCache cache;
     private final ShardObserver observer;
-    private final SearchBackpressure backpressure;
-    private final Set<RunningShardSearch> running = ConcurrentHashMap.newKeySet();
+    private final LongAdder completed = new LongAdder();
 
-    /** @param settings of the cluster */
     public QueryPhase(
             ShardRegistry shards,
             WorkerPool pool,
@@ -84,8 +78,7 @@ public final class QueryPhase {
             ShortTasks shortTasks,
             OpenReaders readers,
             RequestCache cache,
-            ShardObserver observer,
-            Supplier<Map<String, String>> settings) {
+            ShardObserver observer) {
         this.shards = shards;
         this.pool = pool;
         this.scripts = scripts;
@@ -93,17 +86,11 @@ public final class QueryPhase {
         this.readers = readers;
         this.cache = cache;
         this.observer = observer;
-        this.backpressure = new SearchBackpressure(BackpressureSettings.SEARCH_SHARD_TASK, settings, () -> running);
     }
 
-    /** Cancels expensive searches if the node is overloaded. Must be called every second. */
-    public void cancelExpensive() {
-        backpressure.run();
-    }
-
-    /** The statistics of search backpressure on this data node. */
+    /** Counts the searches of shards. */
     public SearchStats stats() {
-        return backpressure.stats();
+        return SearchStats.newBuilder().setCompleted(completed.sum()).build();
     }
 
     /**
@@ -247,8 +234,6 @@ public final class QueryPhase {
         private final AtomicBoolean claimed = new AtomicBoolean();
         /** Never fails. */
         private final CompletableFuture<ShardResult> result = new CompletableFuture<>();
-        /** Set while a thread of the pool searches. */
-        private volatile @Nullable RunningShardSearch search;
 
         /** The reader of the hits. It stays in use until the slowest shard of the request has answered. */
         private volatile ReaderLeases.@Nullable Lease reader;
@@ -326,7 +311,7 @@ public final class QueryPhase {
                     result.complete(hasScripts && shared.expired(System.nanoTime()) ? timedOut() : failed(e));
                 }
                 QuerySpans.end(trace, result.join());
-                backpressure.onCompleted();
+                completed.increment();
             }
         }
 
@@ -350,18 +335,7 @@ public final class QueryPhase {
             if (known != null) {
                 return new Attempt.Done<>(result().setResponse(known).build());
             }
-            if (onCaller > 0) {
-                return search(shard, onCaller, started);
-            }
-            RunningShardSearch watched = new RunningShardSearch(shared.cancellation);
-            search = watched;
-            running.add(watched);
-            try {
-                return search(shard, 0, started);
-            } finally {
-                running.remove(watched);
-                backpressure.onHeapUsed(watched.heapBytes());
-            }
+            return search(shard, onCaller, started);
         }
 
         /** An idle shard answers from its statistics, because a reader would open its engine, or keep it open. */
@@ -489,10 +463,7 @@ public final class QueryPhase {
         }
 
         ShardResult failed(Throwable cause) {
-            RunningShardSearch started = search;
-            String reason = started == null ? null : started.cancelReason();
-            Throwable shown = reason == null ? cause : new SearchException(ErrorCode.TASK_CANCELLED, reason, cause);
-            return result().setFailure(GrpcFailures.toFailure(shown)).build();
+            return result().setFailure(GrpcFailures.toFailure(cause)).build();
         }
     }
 }

@@ -27,10 +27,7 @@ import io.diagon.protocol.node.ShardTarget;
 import io.diagon.protocol.search.ShardSearchRequest;
 import io.diagon.protocol.search.ShardSearchResponse;
 import io.diagon.script.Scripts;
-import io.diagon.testing.Poll;
 import java.nio.file.Path;
-import java.util.HashMap;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -56,11 +53,11 @@ class QueryPhaseTest {
     private final WorkerPool pool = new WorkerPool("search", 1, 1);
     private final ShortTasks shortTasks = new ShortTasks();
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
-    private final Map<String, String> settings = new HashMap<>();
+
     private final ScriptPool scripts =
             new ScriptPool(WorkerPool.sandboxed("script", 1, 10), new Scripts(_ -> ClusterState.UNKNOWN));
-    private final QueryPhase phase = new QueryPhase(
-            shards, pool, scripts, shortTasks, readers, new RequestCache(1 << 20), ShardObserver.NONE, () -> settings);
+    private final QueryPhase phase =
+            new QueryPhase(shards, pool, scripts, shortTasks, readers, new RequestCache(1 << 20), ShardObserver.NONE);
 
     @BeforeEach
     void openShard() {
@@ -115,14 +112,7 @@ class QueryPhaseTest {
             }
             engine.block();
             var response = new QueryPhase(
-                            shards,
-                            wide,
-                            scripts,
-                            shortTasks,
-                            readers,
-                            new RequestCache(0),
-                            ShardObserver.NONE,
-                            () -> settings)
+                            shards, wide, scripts, shortTasks, readers, new RequestCache(0), ShardObserver.NONE)
                     .query(request.build(), System.nanoTime(), new Cancellation(), memory());
             engine.release();
             assertThat(response.join().getResultsList()).hasSize(1000).allMatch(ShardResult::hasResponse);
@@ -222,28 +212,6 @@ class QueryPhaseTest {
 
         assertThat(ErrorCode.of(cancelled.getFailure().getCode())).isEqualTo(ErrorCode.TASK_CANCELLED);
         assertThat(engine.searches()).isZero();
-    }
-
-    @Test
-    void expensiveSearchIsCancelledWhileTheNodeIsInDuress() throws Exception {
-        settings.put("search_backpressure.mode", "enforced");
-        settings.put("search_backpressure.node_duress.cpu_threshold", "0");
-        settings.put("search_backpressure.node_duress.num_successive_breaches", "1");
-        settings.put("search_backpressure.search_shard_task.elapsed_time_millis_threshold", "1");
-        Cancellation cancellation = new Cancellation();
-        CountDownLatch entered = engine.block();
-        var response = phase.query(request(10, 1).build(), System.nanoTime(), cancellation, memory());
-        entered.await();
-        while (!cancellation.cancelled()) {
-            phase.cancelExpensive();
-        }
-
-        assertThat(phase.stats().getCancelled()).isEqualTo(1);
-        assertThat(phase.stats().getElapsedMillis().getCurrentMax()).isPositive();
-        engine.release();
-        response.join();
-        Poll.until(
-                "the search is counted, after its answer", () -> phase.stats().getCompleted() == 1);
     }
 
     @Test

@@ -85,10 +85,8 @@ public final class MachineHooks {
         return (byte[]) encode.invoke(null, message, false);
     }
 
-    /** This and the next method would measure the real machine. */
+    /** It would measure the real machine. */
     public static void sample(NodeStatistics statistics, Supplier<?> more) {}
-
-    public static void cancelExpensive(QueryPhase searches) {}
 
     /** No search runs here. */
     public static void failExpired(QueryPhase searches) {}

@@ -59,7 +59,6 @@ record Redirect(String callers, Set<String> methods, String target) {
                     "Repositories.store",
                     "BlobRepository.encode",
                     "NodeStatistics.sample",
-                    "QueryPhase.cancelExpensive",
                     "QueryPhase.failExpired"),
             of(PRODUCT + "datanode/storage/quarantine/", "MachineHooks", "EngineProvider.open"));
 
