@@ -15,7 +15,9 @@
 #include "analysis/library_tokens.h"
 #include "base/allocation_guard.h"
 #include "base/error.h"
+#include "base/group_memory.h"
 #include "base/memory.h"
+#include "base/scheduler.h"
 #include "base/text_library.h"
 #include "diagon/v1/cache.pb.h"
 #include "encoding/zstd_frame.h"
@@ -615,6 +617,12 @@ int64_t diagon_memory_bytes(int32_t category) noexcept {
 int32_t diagon_file_version(int32_t version) noexcept {
   return guarded([&] { diagon::set_written_file_version(static_cast<uint32_t>(version)); });
 }
+
+void diagon_set_scheduler(diagon_group_source group, diagon_await_turn await_turn) noexcept {
+  diagon::scheduler::set(group, await_turn);
+}
+
+int64_t diagon_group_bytes(int64_t key) noexcept { return diagon::GroupMemory::bytes_of(key); }
 
 void diagon_search_threads(int32_t threads) noexcept {
   diagon::slice_settings().max_threads = static_cast<uint32_t>(std::max(threads, 1));

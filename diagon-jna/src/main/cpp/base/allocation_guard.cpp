@@ -9,6 +9,9 @@
 #include <cstdlib>
 #include <new>
 
+#include "base/group_memory.h"
+#include "base/scheduler.h"
+
 namespace diagon {
 namespace {
 
@@ -20,6 +23,12 @@ std::atomic<uint64_t> process_limit{0};
 thread_local size_t bytes_until_check = kUnguarded;
 thread_local uint64_t allocated_bytes = 0;
 thread_local bool is_guarded = false, is_essential = false;
+constinit thread_local GroupMemory group_memory;
+
+GroupMemory& open_group_memory() noexcept {
+  if (!group_memory.is_open()) group_memory.open(scheduler::group(), !is_essential);
+  return group_memory;
+}
 
 // Returns 0 if the kernel does not tell.
 uint64_t anonymous_bytes() noexcept {
@@ -36,8 +45,13 @@ void check_process(size_t wanted) {
   if (is_essential) limit += limit / 16;
   auto fits = [&] { return limit == 0 || (wanted <= limit && anonymous_bytes() <= limit - wanted); };
   bytes_until_check = is_guarded ? kCheckInterval : kUnguarded;  // so destructors may allocate after a refusal
+  if (!is_guarded) return;
+  GroupMemory& own = open_group_memory();
+  if (own.is_revoked() || own.exceeds_enforced_share(wanted)) throw std::bad_alloc();
   // The allocator keeps freed memory, which must not count against a request.
-  if (is_guarded && !fits() && (malloc_trim(0) == 0 || !fits())) throw std::bad_alloc();
+  while (!fits() && (malloc_trim(0) == 0 || !fits())) {
+    if (!own.reclaim(wanted)) throw std::bad_alloc();
+  }
 }
 
 }  // namespace
@@ -53,6 +67,7 @@ AllocationGuard::~AllocationGuard() {
   if (!is_outermost_) return;
   is_guarded = false;
   bytes_until_check = kUnguarded;
+  if (group_memory.is_open()) group_memory.close();
 }
 
 AllocationGuard::Pause::Pause() noexcept : bytes_until_check_(bytes_until_check) { bytes_until_check = kUnguarded; }
@@ -60,6 +75,12 @@ AllocationGuard::Pause::~Pause() { bytes_until_check = bytes_until_check_; }
 
 void AllocationGuard::admit(size_t bytes) {
   if (bytes >= kCheckInterval) check_process(bytes);
+}
+
+bool AllocationGuard::reclaim(uint64_t wanted) noexcept { return is_guarded && open_group_memory().reclaim(wanted); }
+
+void AllocationGuard::check_revoked() {
+  if (GroupMemory::is_any_open() && group_memory.is_revoked()) throw std::bad_alloc();
 }
 
 void AllocationGuard::set_process_limit(uint64_t bytes) noexcept { process_limit = bytes; }
@@ -82,6 +103,12 @@ static constexpr size_t kHugePage = size_t{2} << 20;
   return memory;
 }
 
+// Not inlined, so that a process without a large request pays only for one comparison.
+[[gnu::noinline]] static void* charge(void* memory, int64_t sign) noexcept {
+  if (diagon::group_memory.is_open()) diagon::group_memory.add(sign * static_cast<int64_t>(malloc_usable_size(memory)));
+  return memory;
+}
+
 void* operator new(size_t size) {
   diagon::allocated_bytes += size;
   if (size < diagon::bytes_until_check)
@@ -90,10 +117,17 @@ void* operator new(size_t size) {
     diagon::check_process(size);
   void* memory = size < 2 * kHugePage ? std::malloc(size == 0 ? 1 : size) : allocate_large(size);
   if (memory == nullptr) throw std::bad_alloc();
-  return memory;
+  return diagon::GroupMemory::is_any_open() ? charge(memory, 1) : memory;
 }
 
-void operator delete(void* memory) noexcept { std::free(memory); }
-void operator delete(void* memory, size_t) noexcept { std::free(memory); }
+void operator delete(void* memory) noexcept {
+  std::free(diagon::GroupMemory::is_any_open() ? charge(memory, -1) : memory);
+}
+void operator delete(void* memory, size_t) noexcept { operator delete(memory); }
+
+// In a JVM, those of libstdc++ would not call the functions above.
+void* operator new[](size_t size) { return operator new(size); }
+void operator delete[](void* memory) noexcept { operator delete(memory); }
+void operator delete[](void* memory, size_t) noexcept { operator delete(memory); }
 
 #endif

@@ -6,15 +6,16 @@
 namespace diagon {
 
 // The reason of the kCircuitBreaking that a std::bad_alloc becomes.
-inline constexpr const char* kMemoryExhausted = "[parent] Data too large, the memory of the node is exhausted";
+inline constexpr const char* kMemoryExhausted =
+    "[parent] Data too large, the memory of the node or of the workload group is exhausted";
 
 // Keeps a request from ending the process with memory that no MemoryBudget knows about. The library's operator new
 // counts the bytes of each thread. While a guard exists, its thread compares the resident memory of the process with
-// the limit after every 8 MB. Above the limit, the allocation throws std::bad_alloc.
+// the limit after every 8 MB. From the first comparison on, it also charges its GroupMemory. Above the limit, an
+// allocation of the group furthest above its share throws std::bad_alloc.
 //
-// So small requests are never refused, and a large one may be refused for the memory of others. The guarded code must
-// not change state that outlives it, unless it is exception-safe. Builds with sanitizers keep their own operator new,
-// and count nothing.
+// So small requests are never refused. The guarded code must not change state that outlives it, unless it is
+// exception-safe. Builds with sanitizers keep their own operator new, and count nothing.
 class AllocationGuard {
  public:
   // Essential work may exceed the limit by a sixteenth, so that large requests do not make it fail.
@@ -39,6 +40,11 @@ class AllocationGuard {
   // Within a guard: throws std::bad_alloc unless the process has room for this many bytes, which the thread will
   // allocate later or with malloc.
   static void admit(size_t bytes);
+
+  // See GroupMemory::reclaim. Returns false outside of a guard.
+  static bool reclaim(uint64_t wanted) noexcept;
+  // Throws std::bad_alloc if another group has reclaimed the memory of this thread.
+  static void check_revoked();
 
   // bytes: of resident memory without mapped files. 0 means no limit, which is the default. Thread-safe.
   static void set_process_limit(uint64_t bytes) noexcept;

@@ -23,6 +23,9 @@ class DepthGuard {
   DepthGuard(const DepthGuard&) = delete;
   DepthGuard& operator=(const DepthGuard&) = delete;
 
+  // Whether the stack certainly has room for a call into the JVM.
+  static bool is_shallow() noexcept { return depth_ < kMaxDepth / 4; }
+
  private:
   [[noreturn, gnu::cold, gnu::noinline]] static void fail(const char* what) {
     reject_argument(std::string(what) + " is nested too deeply, more than [" + std::to_string(kMaxDepth) + "] levels");

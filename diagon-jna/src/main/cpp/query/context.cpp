@@ -3,6 +3,8 @@
 #include <algorithm>
 #include <string>
 
+#include "base/allocation_guard.h"
+#include "base/scheduler.h"
 #include "mapping/schema.h"
 #include "query/script/derived_field.h"
 
@@ -19,10 +21,14 @@ namespace {
 
 void MemoryBudget::reserve(uint64_t bytes, const char* what) {
   if (bytes > limit_ - used()) too_large("request", what, used() + bytes, limit_);
-  uint64_t total = native_memory::total() + bytes, allowed = native_memory::limit();
+  const uint64_t allowed = native_memory::limit();
   // Large requests can fill the limit. A small one passes anyway, so each thread may exceed the limit by this share.
   const bool is_small = used() + bytes <= allowed / 256;
-  if (allowed != 0 && total > allowed && !is_small) too_large("parent", what, total, allowed);
+  while (allowed != 0 && !is_small) {
+    const uint64_t total = native_memory::total() + bytes;
+    if (total <= allowed) break;
+    if (!AllocationGuard::reclaim(bytes)) too_large("parent", what, total, allowed);
+  }
   held_.add(bytes);
 }
 
@@ -32,8 +38,12 @@ Deadline::Deadline(int64_t timeout_millis, const volatile int32_t* cancelled)
 }
 
 bool Deadline::expired() const {
-  if (cancelled_ != nullptr && *cancelled_ != 0) throw Error(ErrorCode::kTaskCancelled, "task cancelled");
-  if (limited_ && std::chrono::steady_clock::now() >= end_) noticed_ = true;
+  do {
+    if (limited_ && std::chrono::steady_clock::now() >= end_) noticed_ = true;
+    if (cancelled_ == nullptr) break;  // the work of no single request, which may hold a lock
+    if (*cancelled_ != 0) throw Error(ErrorCode::kTaskCancelled, "task cancelled");
+    AllocationGuard::check_revoked();
+  } while (!noticed_ && !scheduler::await_turn());
   return noticed_;
 }
 

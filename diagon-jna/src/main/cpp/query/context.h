@@ -49,7 +49,8 @@ class Deadline {
   Deadline() = default;
   Deadline(int64_t timeout_millis, const volatile int32_t* cancelled);
 
-  // True after the timeout. Fails with kTaskCancelled if the request was cancelled.
+  // True after the timeout. Fails with kTaskCancelled if the request was cancelled. Waits while the host
+  // pauses the request.
   bool expired() const;
   // Whether expired() has returned true. Then some part of the request has stopped early.
   bool was_noticed() const noexcept { return noticed_; }

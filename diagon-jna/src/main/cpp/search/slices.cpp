@@ -1,5 +1,8 @@
 #include "search/slices.h"
 
+#include <sys/resource.h>
+#include <unistd.h>
+
 #include <algorithm>
 #include <exception>
 #include <future>
@@ -8,6 +11,7 @@
 
 #include "analysis/library_tokens.h"
 #include "base/allocation_guard.h"
+#include "base/scheduler.h"
 #include "search/usage.h"
 
 namespace diagon {
@@ -59,7 +63,7 @@ class HelperThreads {
       if (search == nullptr) return false;
       threads_.reserve(threads_.size() + 1);
       threads_.push_back(std::async(std::launch::async, run, std::ref(queue_), std::move(search), first,
-                                    std::make_unique<SearchingThread>()));
+                                    scheduler::group(), ::gettid(), std::make_unique<SearchingThread>()));
       return true;
     } catch (const std::exception&) {  // memory or threads are short
       return false;
@@ -70,14 +74,17 @@ class HelperThreads {
   }
 
  private:
-  static SearchUsage run(SliceQueue& queue, const SliceSearch& search, const Slice& first,
-                         std::unique_ptr<SearchingThread>) {
+  static SearchUsage run(SliceQueue& queue, const SliceSearch& search, const Slice& first, diagon_group group,
+                         id_t parent, std::unique_ptr<SearchingThread>) {
+    scheduler::adopt(group);
     const AnalysisScope scope;
     const AllocationGuard guard;
     try {
       for (std::optional<Slice> slice = first; slice; slice = queue.next()) {
         if (!search(*slice)) queue.stop();
         if (searching_threads > slice_settings().max_threads) break;
+        // The host lowers the priority of a long search.
+        if (const int nice = ::getpriority(PRIO_PROCESS, parent); nice > 0) ::setpriority(PRIO_PROCESS, 0, nice);
       }
     } catch (...) {
       queue.stop();

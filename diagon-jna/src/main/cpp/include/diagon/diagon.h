@@ -17,7 +17,7 @@
 #define DIAGON_API __attribute__((visibility("default")))
 #define DIAGON_OK 0
 /* Changes whenever the signature or the meaning of a function changes. */
-#define DIAGON_ABI_VERSION 19
+#define DIAGON_ABI_VERSION 20
 
 #ifdef __cplusplus
 extern "C" {
@@ -248,6 +248,23 @@ DIAGON_API int64_t diagon_memory_bytes(int32_t category) DIAGON_NOEXCEPT;
  * more than a quarter of it, they are written as segments. Large requests also fail while the resident memory
  * of the process, without mapped files, exceeds process_bytes. 0 means no limit. */
 DIAGON_API void diagon_memory_limit(int64_t bytes, int64_t process_bytes) DIAGON_NOEXCEPT;
+
+/* The workload group of a request. */
+typedef struct diagon_group {
+  int64_t key;
+  double memory_share; /* of the limit for all categories; 0: none */
+  int32_t is_enforced; /* whether the share is a limit also while memory is free */
+  int32_t may_wait;    /* whether the thread may wait for the memory of another group */
+} diagon_group;
+/* Describes the group of the calling thread. Only large requests ask for it. It must not call the engine. */
+typedef void (*diagon_group_source)(diagon_group* out);
+/* A search calls it every few milliseconds. It may wait briefly, and returns 0 if the search has to call it again. */
+typedef int32_t (*diagon_await_turn)(void);
+/* Sets both functions for the process, before its first request. Only threads of the host call them. */
+DIAGON_API void diagon_set_scheduler(diagon_group_source group, diagon_await_turn await_turn) DIAGON_NOEXCEPT;
+/* Returns the bytes that the large requests of a group hold. */
+DIAGON_API int64_t diagon_group_bytes(int64_t key) DIAGON_NOEXCEPT;
+
 /* A long search starts helper threads while fewer threads than this search. The default is 1. */
 DIAGON_API void diagon_search_threads(int32_t threads) DIAGON_NOEXCEPT;
 /* Sets the format of new segments and commits in this process. The default is the oldest that the engine reads. */

@@ -119,7 +119,7 @@ public final class DataNode implements AutoCloseable {
         this.storage = Storage.open(settings, plain, state::current);
         this.stateFile = new StateFile(settings.data().resolve("cluster-state"));
         this.dangling = new DanglingIndices(settings.data(), state, storage.store(), storage.shards());
-        this.pools = ThreadPools.of(settings.limits());
+        this.pools = ThreadPools.of(settings.limits(), ledger);
         this.timer = new ScheduledThreadPoolExecutor(
                 2, Thread.ofPlatform().name("diagon-timer-", 0).daemon().factory());
         this.heartbeats = new LeaderClient(masters::current, toMaster, state::current);

@@ -9,7 +9,7 @@ import com.sun.jna.NativeLibrary;
  */
 final class DiagonLibrary {
     /** {@code DIAGON_ABI_VERSION} of the header that this class was written for. */
-    private static final int ABI_VERSION = 19;
+    private static final int ABI_VERSION = 20;
 
     static {
         Native.register(DiagonLibrary.class, NativeLibrary.getInstance("diagon"));
@@ -19,11 +19,16 @@ final class DiagonLibrary {
                     "libdiagon has another ABI version, expected [" + ABI_VERSION + "], found [" + found + "]");
         }
         diagon_set_text_library(NativeTexts.upcall());
+        NativeGroups.register();
     }
 
     private DiagonLibrary() {}
 
     static native int diagon_abi_version();
+
+    static native void diagon_set_scheduler(long groupSource, long awaitTurn);
+
+    static native long diagon_group_bytes(long key);
 
     static native int diagon_combine(long request, long requestLength);
 

@@ -34,6 +34,10 @@ public final class NativeTexts {
         return ScopedValue.where(ON_EVENT_LOOP, true).call(calls::get);
     }
 
+    static boolean isOnEventLoop() {
+        return ON_EVENT_LOOP.isBound();
+    }
+
     /** Makes a call of the engine, which does not wait for the disk within {@link #onEventLoop}. */
     static int readingPages(IntSupplier call) {
         if (!ON_EVENT_LOOP.isBound()) {

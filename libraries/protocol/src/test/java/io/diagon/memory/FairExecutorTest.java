@@ -2,7 +2,16 @@ package io.diagon.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
@@ -10,6 +19,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 
 class FairExecutorTest {
     private final FairExecutor executor =
@@ -39,18 +50,54 @@ class FairExecutorTest {
         assertThat(order).hasToString("abcaba");
     }
 
+    private static FairExecutor withSpareThreads() {
+        return new FairExecutor(
+                1,
+                100,
+                new FairExecutor.Scheduling(2, true, (_, _) -> {}),
+                Thread.ofPlatform().factory());
+    }
+
     @Test
-    void aUserWithoutATaskPassesTheLongTasksOfAnother() {
-        Semaphore longTasks = new Semaphore(0);
-        Semaphore done = new Semaphore(0);
-        try (FairExecutor withSpare =
-                new FairExecutor(1, 1, 100, Thread.ofPlatform().factory())) {
-            IntStream.range(0, 3)
-                    .forEach(
-                            _ -> CurrentUser.run("greedy", () -> withSpare.execute(longTasks::acquireUninterruptibly)));
-            CurrentUser.run("other", () -> withSpare.execute(done::release));
-            done.acquireUninterruptibly();
-            longTasks.release(3);
+    void aUserPassesTheTasksOfAnother() {
+        CompletableFuture<Boolean> passed = new CompletableFuture<>();
+        try (FairExecutor pool = withSpareThreads()) {
+            IntStream.range(0, 5).forEach(_ -> CurrentUser.run("greedy", () -> pool.execute(passed::join)));
+            assertThat(pool.active()).isOne();
+            CurrentUser.run("other", () -> pool.execute(() -> passed.complete(true)));
+        }
+    }
+
+    private record Endless(long shape, Future<?> until, List<Integer> niceValues) implements FairExecutor.Shaped {
+        @Override
+        public void run() {
+            while (!until.isDone()) {
+                Thread.onSpinWait();
+            }
+            niceValues.add(nice());
+        }
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void aLongTaskLosesItsPriorityAndLetsAnotherShapePass() {
+        assumeTrue(nice() < 10);
+        CompletableFuture<Integer> passed = new CompletableFuture<>();
+        List<Integer> niceValues = new CopyOnWriteArrayList<>();
+        try (FairExecutor pool = withSpareThreads()) {
+            IntStream.range(0, 3).forEach(_ -> pool.execute(new Endless(1, passed, niceValues)));
+            pool.execute(() -> passed.complete(nice()));
+        }
+        assertThat(passed).isCompletedWithValue(nice());
+        assertThat(niceValues).containsExactly(10, nice(), nice());
+    }
+
+    private static int nice() {
+        try {
+            String status = Files.readString(Path.of("/proc/thread-self/stat"));
+            return Integer.parseInt(status.substring(status.lastIndexOf(')')).split(" ", -1)[17]);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -35,7 +35,6 @@ public final class ScriptThreads implements AutoCloseable {
         this.scripts = scripts;
         this.maxTime = maxTime;
         threads = new FairExecutor(count, MAX_WAITING, SandboxThread.factory(name + "-"));
-        threads.allowCoreThreadTimeOut(true);
     }
 
     /** The same instance that {@link #call} passes to its tasks. */
@@ -84,12 +83,12 @@ public final class ScriptThreads implements AutoCloseable {
         return new ThreadPoolStats(
                 name,
                 false,
-                threads.getPoolSize(),
+                threads.threads(),
                 MAX_WAITING,
-                threads.getQueue().size(),
-                threads.getActiveCount(),
+                threads.queued(),
+                threads.active(),
                 rejected.sum(),
-                threads.getCompletedTaskCount());
+                threads.completed());
     }
 
     @Override

@@ -2,6 +2,8 @@ package io.diagon.worker;
 
 import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Multiset;
+import io.diagon.memory.CpuScheduler;
+import io.diagon.memory.Sender;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -13,12 +15,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Lets at most four requests for each core compute, and lets users take turns. A request that waits for a node or a
- * client does not count, so slow clients cannot hold all turns. A user without a computing request never waits.
- * Thread-safe.
+ * Starts at most four computing requests for each core, which bounds their memory. A request that waits for a node or a
+ * client does not count, so slow clients cannot hold all turns. Each group may always start one for each core, so that
+ * the {@link CpuScheduler} can give it its share. Thread-safe.
  */
 final class Turns {
-    private static final int LIMIT = 4 * Runtime.getRuntime().availableProcessors();
+    private static final int CORES = Runtime.getRuntime().availableProcessors();
+    private static final int LIMIT = 4 * CORES;
     /** The kernel may leave a runnable thread without CPU for this long. */
     private static final long COMPUTING_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
@@ -40,7 +43,7 @@ final class Turns {
         }
     }
 
-    /** @param busy the tasks that have used CPU since the last call */
+    /** @param busy the tasks that have used CPU since the last call, or are paused */
     synchronized void update(List<WorkerTask> busy) {
         long now = System.nanoTime();
         busy.stream().filter(task -> !waiting.containsKey(task)).forEach(task -> computing.put(task, now));
@@ -54,14 +57,17 @@ final class Turns {
         admit();
     }
 
+    private static String groupOf(WorkerTask task) {
+        return Sender.of(task.header().getUser()).group();
+    }
+
     private void admit() {
         while (!waiting.isEmpty()) {
-            Multiset<String> users = HashMultiset.create();
-            computing.keySet().forEach(task -> users.add(task.header().getUser()));
-            WorkerTask next = Collections.min(
-                    waiting.keySet(),
-                    Comparator.comparingInt(task -> users.count(task.header().getUser())));
-            if (computing.size() >= LIMIT && users.contains(next.header().getUser())) {
+            Multiset<String> groups = HashMultiset.create();
+            computing.keySet().forEach(task -> groups.add(groupOf(task)));
+            WorkerTask next =
+                    Collections.min(waiting.keySet(), Comparator.comparingInt(task -> groups.count(groupOf(task))));
+            if (computing.size() >= LIMIT && groups.count(groupOf(next)) >= CORES) {
                 return;
             }
             computing.put(next, System.nanoTime());

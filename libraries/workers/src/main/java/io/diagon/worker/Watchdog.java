@@ -94,8 +94,9 @@ final class Watchdog {
         while (true) {
             status.beat();
             LockSupport.parkNanos(tasks.isEmpty() ? IDLE_INTERVAL_NANOS : INTERVAL_NANOS);
-            turns.update(
-                    tasks.values().stream().filter(task -> task.measure() > 0).toList());
+            turns.update(tasks.values().stream()
+                    .filter(task -> task.measure() > 0 || task.isPaused())
+                    .toList());
             suspect = largestAllocator();
             checkTimes();
             checkHeap();

@@ -3,6 +3,7 @@ package io.diagon.worker;
 import com.google.common.base.Throwables;
 import com.sun.management.ThreadMXBean;
 import io.diagon.error.SearchException;
+import io.diagon.memory.CpuScheduler;
 import io.diagon.memory.RequestScope;
 import io.diagon.protocol.worker.CallHeader;
 import java.lang.management.ManagementFactory;
@@ -66,7 +67,7 @@ public final class WorkerTask extends RequestScope {
             watchdog.add(this);
         }
         try {
-            super.run(work);
+            super.run(header.getIsInternal() ? work : () -> CpuScheduler.run(_ -> {}, work));
         } finally {
             synchronized (this) {
                 usage.read();
@@ -86,6 +87,7 @@ public final class WorkerTask extends RequestScope {
 
     @Override
     public void checkCancelled() {
+        while (reason == null && !CpuScheduler.awaitTurn()) {}
         CancelReason why = reason;
         if (why != null) {
             throw why.toException();
@@ -142,6 +144,10 @@ public final class WorkerTask extends RequestScope {
             threads.get(i).read();
         }
         return cpuNanos - before;
+    }
+
+    synchronized boolean isPaused() {
+        return threads.stream().anyMatch(usage -> CpuScheduler.isPaused(usage.thread));
     }
 
     synchronized void interrupt() {

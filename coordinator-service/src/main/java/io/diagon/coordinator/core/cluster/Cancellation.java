@@ -4,8 +4,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Ends a request early, with its calls to other nodes. Counts what these have cost so far, to find the requests worth
- * ending. Thread-safe.
+ * Ends a request early, with its calls to other nodes. Counts what these have cost so far. Thread-safe.
  */
 public final class Cancellation {
     private final Set<Runnable> inFlight = ConcurrentHashMap.newKeySet();

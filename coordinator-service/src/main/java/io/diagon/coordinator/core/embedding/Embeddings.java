@@ -14,8 +14,9 @@ import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.LongAdder;
 
@@ -68,12 +69,10 @@ public final class Embeddings implements TextEmbedder, AutoCloseable {
     }
 
     private static FairExecutor pool(String name, int threads) {
-        FairExecutor pool = new FairExecutor(
+        return new FairExecutor(
                 threads,
                 MAX_WAITING_BATCHES,
                 Thread.ofPlatform().daemon().name(name, 0).factory());
-        pool.allowCoreThreadTimeOut(true);
-        return pool;
     }
 
     /** @throws SearchException ILLEGAL_ARGUMENT if this coordinator does not have the model */
@@ -124,7 +123,7 @@ public final class Embeddings implements TextEmbedder, AutoCloseable {
         pendingChunks.add(texts.size());
         try {
             for (int next = 0; embeddings.size() < texts.size(); ) {
-                for (; next < texts.size() && running.size() < threads.getCorePoolSize(); next += BATCH) {
+                for (; next < texts.size() && running.size() < threads.threads(); next += BATCH) {
                     List<String> batch = texts.subList(next, Math.min(next + BATCH, texts.size())).stream()
                             .map(settings.documentPrefix()::concat)
                             .toList();
@@ -149,9 +148,11 @@ public final class Embeddings implements TextEmbedder, AutoCloseable {
         return embeddings;
     }
 
-    private static Future<List<float[]>> submit(ExecutorService threads, Callable<List<float[]>> task) {
+    private static Future<List<float[]>> submit(Executor threads, Callable<List<float[]>> task) {
         try {
-            return threads.submit(task);
+            FutureTask<List<float[]>> result = new FutureTask<>(task);
+            threads.execute(result);
+            return result;
         } catch (RejectedExecutionException full) {
             throw new SearchException(
                     ErrorCode.REJECTED_EXECUTION,

@@ -29,7 +29,7 @@ public final class SearchTasks implements AutoCloseable {
             1, Thread.ofPlatform().name("diagon-search-timeouts").daemon().factory());
 
     /** @param callsPerNode the searches that may call one data node at a time. Users share them. */
-    public SearchTasks(TaskRegistry tasks,  IntSupplier callsPerNode) {
+    public SearchTasks(TaskRegistry tasks, IntSupplier callsPerNode) {
         this.running = tasks.ledger().share(Ledger.Item.SEARCHES, callsPerNode::getAsInt);
         this.tasks = tasks;
         timer.setRemoveOnCancelPolicy(true);

@@ -4,6 +4,7 @@ import io.diagon.datanode.base.admission.IndexingPressure;
 import io.diagon.datanode.base.admission.WorkerPool;
 import io.diagon.datanode.base.disk.DiskSpace;
 import io.diagon.datanode.storage.repository.FileCache;
+import io.diagon.memory.Sender;
 import io.diagon.metrics.ProcessCounters;
 import io.diagon.protocol.shard.CorruptionMarker;
 import io.diagon.protocol.shard.JvmAndHost;
@@ -11,6 +12,7 @@ import io.diagon.protocol.shard.NodeSample;
 import io.diagon.protocol.shard.UncleanShutdown;
 import io.diagon.protocol.shard.WorkloadUsage;
 import io.diagon.script.Scripts;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -98,8 +100,23 @@ public final class NodeStatistics {
                 .build();
     }
 
-    /** The entries of the ledger. */
+    /** The entries of the ledger, and one for each group that holds memory in the engine. */
     public List<WorkloadUsage> workloads() {
-        return sources.ledger().usage();
+        List<WorkloadUsage> entries = new ArrayList<>(sources.ledger().usage());
+        List<Sender> groups = entries.stream()
+                .map(entry -> Sender.inGroup(entry.getGroup().isEmpty() ? entry.getUser() : "", entry.getGroup()))
+                .distinct()
+                .toList();
+        for (Sender group : groups) {
+            long bytes = sources.engines().groupBytes(group.group());
+            if (bytes > 0) {
+                entries.add(WorkloadUsage.newBuilder()
+                        .setGroup(group.groupId())
+                        .setUser(group.user())
+                        .putHeld("engine_bytes", bytes)
+                        .build());
+            }
+        }
+        return entries;
     }
 }

@@ -56,13 +56,14 @@ final class Calls {
             MessageLite request,
             String user,
             Function<ResponseMemory, CompletableFuture<T>> work) {
-        ResponseMemory memory = new ResponseMemory(breaker.open(user));
+        Context call = Context.current();
+        ResponseMemory memory = new ResponseMemory(breaker.open(user), call::isCancelled);
         try {
             if (request.getSerializedSize() >= MIN_CHARGED_BYTES) {
                 // The engine passes scripts and texts of the request back to Java, as bytes and as strings.
                 memory.add(3L * request.getSerializedSize(), "<transport_request>");
             }
-            Context call = Context.current();
+
             var _ = CurrentUser.call(user, () -> work.apply(memory)).whenComplete((response, failure) -> {
                 try {
                     if (failure != null) {

@@ -7,7 +7,9 @@ import io.diagon.datanode.base.admission.ResponseMemory;
 import io.diagon.datanode.base.admission.WorkerPool;
 import io.diagon.dsl.EncodedFields;
 import io.diagon.dsl.reduce.PartialReduce;
+import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.CpuScheduler;
 import io.diagon.memory.CurrentUser;
 import io.diagon.memory.FairShare;
 import io.diagon.memory.RequestBreaker;
@@ -90,15 +92,14 @@ final class NodeReduce {
         try (RequestMemory work = memory.part();
                 RequestMemory share = MERGES.open(FairShare.NO_USER)) {
             PartialReduce reduce = new PartialReduce(aggregations, (bytes, label) -> {
+                requireTime();
                 share.add(bytes, label);
                 work.add(bytes, label);
             });
             NodeResponse.Builder combined = response.toBuilder().setIsCombined(true);
             ShardResult.Builder first = null;
             for (ShardResult.Builder result : combined.getResultsBuilderList()) {
-                if (isLate.getAsBoolean()) {
-                    return response;
-                }
+                requireTime();
                 List<ByteString> partials = new ArrayList<>();
                 Empty.Builder rest = Empty.newBuilder(); // keeps all fields encoded, because it knows none
                 EncodedFields.split(
@@ -121,6 +122,14 @@ final class NodeReduce {
         } catch (IOException | SearchException failure) {
             return response; // the coordinator has its own memory, and reports any other failure
         }
+    }
+
+    private void requireTime() {
+        do {
+            if (isLate.getAsBoolean()) {
+                throw new SearchException(ErrorCode.TASK_CANCELLED, "no time is left for the merge");
+            }
+        } while (!CpuScheduler.awaitTurn());
     }
 
     /** Encodes a {@link ShardSearchResponse} that has only these aggregations. */

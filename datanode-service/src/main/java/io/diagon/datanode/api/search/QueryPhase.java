@@ -19,7 +19,9 @@ import io.diagon.error.Attempt.Threads;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
+import io.diagon.memory.CpuScheduler;
 import io.diagon.memory.CurrentUser;
+import io.diagon.memory.FairExecutor;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.node.NodeQueryRequest;
 import io.diagon.protocol.node.NodeResponse;
@@ -211,7 +213,15 @@ public final class QueryPhase {
     }
 
     /** Queries of one request that a thread runs one after the other. */
-    private record Task(List<ShardQuery> queries) implements Runnable {
+    private record Task(List<ShardQuery> queries) implements FairExecutor.Shaped {
+        @Override
+        public long shape() {
+            ShardQuery first = queries.getFirst();
+            return ShortTasks.kind(
+                    first.shared.request.getShape(),
+                    first.target.getShard().getIndexUuid().hashCode());
+        }
+
         void enqueue(WorkerPool threads) {
             try {
                 CurrentUser.run(queries.getFirst().shared.request.getUser(), () -> threads.execute(this));
@@ -403,6 +413,11 @@ public final class QueryPhase {
                 count(shard, counters, took);
                 observer.queried(started - shared.arrivalNanos, took);
                 SearchUsage usage = lease.searcher().lastUsage();
+                if (onCaller > 0) {
+                    pool.countCpu(usage.cpuNanos());
+                } else {
+                    CpuScheduler.report(usage.cpuNanos());
+                }
                 QuerySpans.add(trace, shared.arrivalNanos, started, usage);
                 if (shared.bound != null) {
                     shared.bound.update(response);

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -53,6 +54,14 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
 
     /** For fewer operations, another call of the engine takes longer than their parsing. */
     private static final int MIN_PREPARED = 8;
+
+    /**
+     * Each update of the same document is a run. Between parts, other writes get the lock, and an abandoned bulk ends.
+     */
+    private static final int PART_RUNS = 256;
+
+    /** A longer merge of sources runs in the pool. It would hold up the other virtual threads. */
+    private static final int MAX_INLINE_MERGE_BYTES = 64 << 10;
 
     private static final String LABEL = "<update>";
 
@@ -165,7 +174,7 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
         begun = true;
         part.close();
         part = breaker.open();
-        while (!isDone() && part.bytes() < 2 * PART_BYTES) {
+        for (int runs = 0; runs < PART_RUNS && !isDone() && part.bytes() < 2 * PART_BYTES; runs++) {
             next = run(next, endOfRun(next));
         }
     }
@@ -337,7 +346,11 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
         }
         Update update = operations.get(position).getUpdate();
         try (RequestMemory tree = breaker.open()) {
-            return switch (updates.translate(operations.get(position), current, tree)) {
+            Supplier<UpdateTranslator.Translation> work =
+                    () -> updates.translate(operations.get(position), current, tree);
+            boolean isLongMerge = !update.hasScript()
+                    && current.getSource().size() + update.getPartialDocument().size() > MAX_INLINE_MERGE_BYTES;
+            return switch (isLongMerge ? pool.call(work) : work.get()) {
                 case UpdateTranslator.Write write -> {
                     // The source counts twice: the log or the response has a copy.
                     long bytes = 2L * write.operation().getSource().size();

@@ -2,6 +2,7 @@ package io.diagon.datanode.base.admission;
 
 import io.diagon.memory.RequestMemory;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 
 /**
  * Counts the heap that one response takes until it is sent. Documents are sent in portions; the coordinator requests
@@ -13,8 +14,11 @@ public final class ResponseMemory implements AutoCloseable {
 
     private final RequestMemory memory;
     private final AtomicLong documents = new AtomicLong();
+    private final BooleanSupplier isAbandoned;
 
-    public ResponseMemory(RequestMemory memory) {
+    /** @param isAbandoned whether the sender has stopped waiting for the response */
+    public ResponseMemory(RequestMemory memory, BooleanSupplier isAbandoned) {
+        this.isAbandoned = isAbandoned;
         this.memory = memory;
     }
 
@@ -39,9 +43,12 @@ public final class ResponseMemory implements AutoCloseable {
         return memory.bytes();
     }
 
-    /** Whether the portion is full, so that the coordinator has to request the other documents. */
+    /**
+     * Whether the portion is full, so that the coordinator has to request the other documents. An abandoned response
+     * takes no more documents either.
+     */
     public boolean portionIsFull() {
-        return documents.get() >= PORTION_BYTES;
+        return documents.get() >= PORTION_BYTES || isAbandoned.getAsBoolean();
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.diagon.datanode.base.admission;
 
 import io.diagon.datanode.base.settings.DataNodeSettings;
+import io.diagon.memory.Ledger;
 import java.util.List;
 
 /**
@@ -51,17 +52,19 @@ public record ThreadPools(
     private static final int REMOTE_THREADS = 16;
 
     /** The limits give the threads of search and write. Other pools are fixed, or scale with the processors. */
-    public static ThreadPools of(DataNodeSettings.Limits limits) {
+    public static ThreadPools of(DataNodeSettings.Limits limits, Ledger ledger) {
         int processors = Runtime.getRuntime().availableProcessors();
         int half = Math.max(2, processors / 2);
         WorkerPool remoteSearch =
-                WorkerPool.scaling("remote_search", REMOTE_THREADS + 2 * processors, limits.searchQueue());
-        WorkerPool remoteWrite = WorkerPool.scaling("remote_write", REMOTE_THREADS + processors, limits.writeQueue());
+                WorkerPool.forReads("remote_search", REMOTE_THREADS + 2 * processors, limits.searchQueue(), ledger);
+        WorkerPool remoteWrite =
+                WorkerPool.forWrites("remote_write", REMOTE_THREADS + processors, limits.writeQueue(), ledger);
         return new ThreadPools(
-                WorkerPool.withSpareThreads("search", limits.searchThreads(), limits.searchQueue())
+                WorkerPool.forReads("search", limits.searchThreads(), limits.searchQueue(), ledger)
                         .withRemote(remoteSearch),
-                new WorkerPool("write", limits.writeThreads(), limits.writeQueue()).withRemote(remoteWrite),
-                new WorkerPool("get", processors, 1000).withRemote(remoteSearch),
+                WorkerPool.forWrites("write", limits.writeThreads(), limits.writeQueue(), ledger)
+                        .withRemote(remoteWrite),
+                WorkerPool.forReads("get", processors, 1000, ledger).withRemote(remoteSearch),
                 new WorkerPool("maintenance", half, SHARD_TASKS),
                 new WorkerPool("flush", Math.max(4, half), SHARD_TASKS),
                 new WorkerPool("merge", half, SHARD_TASKS),
@@ -70,14 +73,14 @@ public record ThreadPools(
                 new WorkerPool("warmer", 2, SHARD_TASKS),
                 new WorkerPool("verify", half, SHARD_TASKS).withRemote(remoteWrite),
                 new WorkerPool("shard_start", 4, SHARD_TASKS),
-                WorkerPool.scaling("remote_start", REMOTE_THREADS, SHARD_TASKS),
+                new WorkerPool("remote_start", REMOTE_THREADS, SHARD_TASKS),
                 new WorkerPool("recovery", 4, SHARD_TASKS),
                 new WorkerPool("snapshot", 4, SHARD_TASKS),
                 new WorkerPool("restore", 4, SHARD_TASKS),
-                new WorkerPool("analyze", processors, 1000),
+                WorkerPool.forReads("analyze", processors, 1000, ledger),
                 new WorkerPool("admin", 4, SHARD_TASKS),
-                WorkerPool.sandboxed("search_script", processors, SCRIPT_SEARCHES),
-                WorkerPool.sandboxed("update_script", Math.max(1, processors / 2), 1000),
+                WorkerPool.sandboxed("search_script", processors, SCRIPT_SEARCHES, ledger),
+                WorkerPool.sandboxed("update_script", Math.max(1, processors / 2), 1000, ledger),
                 remoteSearch,
                 remoteWrite,
                 new WorkerPool("upload", 4, SHARD_TASKS));

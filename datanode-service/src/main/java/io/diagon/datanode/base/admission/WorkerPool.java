@@ -2,8 +2,12 @@ package io.diagon.datanode.base.admission;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.CpuScheduler;
+import io.diagon.memory.CurrentUser;
 import io.diagon.memory.FairExecutor;
+import io.diagon.memory.Ledger;
 import io.diagon.script.sandbox.SandboxThread;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -16,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A limited number of platform threads with a bounded queue, for native calls: these would pin the carrier of a virtual
@@ -30,6 +35,7 @@ public final class WorkerPool implements AutoCloseable {
     private final String name;
     private final int queueCapacity;
     private final FairExecutor executor;
+    private final Ledger ledger;
     private final ExecutorService beside;
     private final Semaphore freeBeside;
     private final LongAdder completedBeside = new LongAdder();
@@ -37,36 +43,65 @@ public final class WorkerPool implements AutoCloseable {
     private final LongAdder rejected = new LongAdder();
     private WorkerPool remote = this;
 
+    /** A pool for the node's own work. */
     public WorkerPool(String name, int threads, int queueCapacity) {
-        this(name, threads, 0, queueCapacity, platformThreads(name));
+        this(name, threads, queueCapacity, null, new Ledger(), platformThreads(name));
     }
 
     /**
-     * A pool in which the long tasks of some users do not delay the first task of another; see {@link FairExecutor}.
+     * A pool for reads of users, in which long tasks get a low priority. Each workload group may use this many threads.
      */
-    public static WorkerPool withSpareThreads(String name, int threads, int queueCapacity) {
-        return new WorkerPool(name, threads, threads, queueCapacity, platformThreads(name));
+    static WorkerPool forReads(String name, int threads, int queueCapacity, Ledger ledger) {
+        return new WorkerPool(
+                name,
+                threads,
+                queueCapacity,
+                new FairExecutor.Scheduling(spareThreads(threads), true, ledger::addCpu),
+                ledger,
+                platformThreads(name));
+    }
+
+    /** Like {@link #forReads}. Long tasks keep their priority, because other writes wait for their locks. */
+    static WorkerPool forWrites(String name, int threads, int queueCapacity, Ledger ledger) {
+        return new WorkerPool(
+                name,
+                threads,
+                queueCapacity,
+                new FairExecutor.Scheduling(spareThreads(threads), false, ledger::addCpu),
+                ledger,
+                platformThreads(name));
     }
 
     /**
-     * A pool of many threads that mostly wait for a repository. A thread ends after an idle minute, which frees its
-     * stack and its buffers. A new one costs far less than a request to the repository.
+     * A pool whose threads may run the code of users. It has few spare threads, because each script may take much of
+     * the heap.
      */
-    static WorkerPool scaling(String name, int threads, int queueCapacity) {
-        WorkerPool pool = new WorkerPool(name, threads, queueCapacity);
-        pool.executor.allowCoreThreadTimeOut(true);
-        return pool;
+    public static WorkerPool sandboxed(String name, int threads, int queueCapacity, Ledger ledger) {
+        return new WorkerPool(
+                name,
+                threads,
+                queueCapacity,
+                new FairExecutor.Scheduling(Math.ceilDiv(threads, 2), false, ledger::addCpu),
+                ledger,
+                SandboxThread.factory("diagon-" + name + "-"));
     }
 
-    /** A pool whose threads may run the code of users. */
-    public static WorkerPool sandboxed(String name, int threads, int queueCapacity) {
-        return new WorkerPool(name, threads, 0, queueCapacity, SandboxThread.factory("diagon-" + name + "-"));
+    /** More would serve more busy groups at once, but each running task takes memory. */
+    private static int spareThreads(int threads) {
+        return 3 * threads;
     }
 
-    private WorkerPool(String name, int threads, int spareThreads, int queueCapacity, ThreadFactory factory) {
+    private WorkerPool(
+            String name,
+            int threads,
+            int queueCapacity,
+            FairExecutor.@Nullable Scheduling scheduling,
+            Ledger ledger,
+            ThreadFactory factory) {
         this.name = name;
         this.queueCapacity = queueCapacity;
-        this.executor = new FairExecutor(threads, spareThreads, queueCapacity, factory);
+        this.ledger = ledger;
+        this.executor = new FairExecutor(threads, queueCapacity, scheduling, factory);
         this.beside = Executors.newCachedThreadPool(factory);
         this.freeBeside = new Semaphore(TASKS_BESIDE_A_THREAD * threads);
     }
@@ -98,6 +133,7 @@ public final class WorkerPool implements AutoCloseable {
             executor.execute(task);
         } catch (RejectedExecutionException full) {
             rejected.increment();
+            ledger.countRejection(CurrentUser.name(), false);
             throw new SearchException(
                     ErrorCode.REJECTED_EXECUTION,
                     "queue of pool [" + name + "] is full, capacity [" + queueCapacity + "]");
@@ -139,7 +175,8 @@ public final class WorkerPool implements AutoCloseable {
         };
         if (BESIDE.isBound() && BESIDE.get() == this) {
             activeBeside.increment();
-            task.run();
+            String user = CurrentUser.name();
+            CpuScheduler.run(nanos -> ledger.addCpu(user, nanos), task);
             activeBeside.decrement();
             completedBeside.increment();
         } else {
@@ -163,6 +200,11 @@ public final class WorkerPool implements AutoCloseable {
         });
     }
 
+    /** Counts a task of the current user that was too short for this pool, and ran on an event loop. */
+    public void countCpu(long nanos) {
+        ledger.addCpu(CurrentUser.name(), nanos);
+    }
+
     /** The name in metrics and rejection messages, such as {@code search}. */
     public String name() {
         return name;
@@ -170,7 +212,7 @@ public final class WorkerPool implements AutoCloseable {
 
     /** The configured size, without spare threads. */
     public int threads() {
-        return executor.getCorePoolSize();
+        return executor.threads();
     }
 
     /** The number of tasks that may wait. Further ones fail with {@code REJECTED_EXECUTION}. */
@@ -180,7 +222,7 @@ public final class WorkerPool implements AutoCloseable {
 
     /** The number of tasks that wait for a thread now. */
     public int queued() {
-        return executor.getQueue().size();
+        return executor.queued();
     }
 
     /** Calls the action for each task that waits in the queue. A thread may take the task at the same time. */
@@ -188,9 +230,9 @@ public final class WorkerPool implements AutoCloseable {
         executor.waiting().forEach(action);
     }
 
-    /** The approximate number of threads that run a task now, without spare threads. */
+    /** The approximate number of threads that run a task now. */
     public int active() {
-        return executor.getActiveCount() + activeBeside.intValue();
+        return executor.active() + activeBeside.intValue();
     }
 
     /** The number of tasks since the start that found the queue full or the pool closed. */
@@ -198,20 +240,18 @@ public final class WorkerPool implements AutoCloseable {
         return rejected.sum();
     }
 
-    /** The approximate number of tasks that have ended since the start, without those on spare threads. */
+    /** The approximate number of tasks that have ended since the start. */
     public long completed() {
-        return executor.getCompletedTaskCount() + completedBeside.sum();
+        return executor.completed() + completedBeside.sum();
     }
 
     /** Waits up to 10 seconds for queued tasks, and as long for the tasks beside the pool. */
     @Override
     public void close() {
         beside.shutdown();
-        executor.shutdown();
+
         try {
-            if (!executor.awaitTermination(10, TimeUnit.SECONDS)) {
-                executor.getQueue().clear();
-            }
+            executor.close(Duration.ofSeconds(10));
             var _ = beside.awaitTermination(10, TimeUnit.SECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -86,6 +86,11 @@ public final class JournaledEngines implements EngineProvider {
         return engines.memoryBytes(category);
     }
 
+    @Override
+    public long groupBytes(String group) {
+        return engines.groupBytes(group);
+    }
+
     /** An engine that records its calls in the journal. */
     private static final class JournaledEngine implements ShardEngine {
         private final ShardEngine engine;

@@ -30,6 +30,11 @@ public interface EngineProvider {
                 .sum();
     }
 
+    /** The memory outside the heap that the large requests of a workload group hold, in bytes. */
+    default long groupBytes(String group) {
+        return 0;
+    }
+
     /** Sets the format of new segments and commits. An engine without segments ignores it. */
     default void setFileVersion(int version) {}
 }

@@ -1,6 +1,7 @@
 package io.diagon.datanode.storage.shard;
 
 import io.diagon.engine.MemoryCategory;
+import io.diagon.engine.NativeGroups;
 import io.diagon.engine.NativeShardEngine;
 import io.diagon.engine.ShardEngine;
 import io.diagon.protocol.shard.AnalyzeRequest;
@@ -49,6 +50,11 @@ public final class NativeEngines implements EngineProvider {
     @Override
     public long memoryBytes(MemoryCategory category) {
         return NativeShardEngine.memoryBytes(category);
+    }
+
+    @Override
+    public long groupBytes(String group) {
+        return NativeGroups.memoryBytes(group);
     }
 
     @Override

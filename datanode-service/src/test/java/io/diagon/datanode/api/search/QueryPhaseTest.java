@@ -55,7 +55,7 @@ class QueryPhaseTest {
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
 
     private final ScriptPool scripts =
-            new ScriptPool(WorkerPool.sandboxed("script", 1, 10), new Scripts(_ -> ClusterState.UNKNOWN));
+            new ScriptPool(WorkerPool.sandboxed("script", 1, 10, new Ledger()), new Scripts(_ -> ClusterState.UNKNOWN));
     private final QueryPhase phase =
             new QueryPhase(shards, pool, scripts, shortTasks, readers, new RequestCache(1 << 20), ShardObserver.NONE);
 
@@ -291,7 +291,7 @@ class QueryPhaseTest {
     }
 
     private static ResponseMemory memory() {
-        return new ResponseMemory(new RequestBreaker(() -> Long.MAX_VALUE).open());
+        return new ResponseMemory(new RequestBreaker(() -> Long.MAX_VALUE).open(), () -> false);
     }
 
     private ShardResult query(NodeQueryRequest.Builder request) {

@@ -9,6 +9,7 @@ import io.diagon.datanode.base.admission.ScriptPool;
 import io.diagon.datanode.base.admission.WorkerPool;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.Ledger;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.write.GetResponse;
 import io.diagon.protocol.write.Update;
@@ -31,7 +32,8 @@ class UpdateTranslatorTest {
             .build();
 
     private final UpdateTranslator translator = new UpdateTranslator(
-            new ScriptPool(WorkerPool.sandboxed("script", 1, 10), new Scripts(_ -> ClusterState.UNKNOWN)), "index");
+            new ScriptPool(WorkerPool.sandboxed("script", 1, 10, new Ledger()), new Scripts(_ -> ClusterState.UNKNOWN)),
+            "index");
 
     @Test
     void updateBecomesAConditionalIndexOperation() {

@@ -104,7 +104,8 @@ final class RecordedCopies implements AutoCloseable {
                 here,
                 groups,
                 pool,
-                new ScriptPool(WorkerPool.sandboxed("script", 1, 10), new Scripts(_ -> ClusterState.UNKNOWN)),
+                new ScriptPool(
+                        WorkerPool.sandboxed("script", 1, 10, new Ledger()), new Scripts(_ -> ClusterState.UNKNOWN)),
                 new IndexingPressure(Long.MAX_VALUE, diskSpace, new Ledger()),
                 new RequestBreaker(() -> Long.MAX_VALUE),
                 writes,

@@ -3,6 +3,7 @@ package io.diagon.script.sandbox;
 import com.sun.management.ThreadMXBean;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.CpuScheduler;
 import io.diagon.memory.MemoryAccount;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -105,7 +106,7 @@ public final class Sandbox {
 
     /** Fails with SCRIPT if the request is overdue. Does nothing outside of {@link #until}. */
     public static void checkDeadline() {
-        if (current().isOverdue.getAsBoolean()) {
+        if (!current().awaitTurn()) {
             throw new SearchException(ErrorCode.SCRIPT, "the scripts of the request have run out of time");
         }
     }
@@ -184,13 +185,23 @@ public final class Sandbox {
         }
     }
 
+    /** Returns false if the request is overdue. */
+    private boolean awaitTurn() {
+        while (!isOverdue.getAsBoolean()) {
+            if (CpuScheduler.awaitTurn()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     private void checkTime() {
         long cpuNanos = THREADS.getCurrentThreadCpuTime();
         startCpuNanos = startCpuNanos < 0 ? cpuNanos : startCpuNanos;
         if (cpuNanos - startCpuNanos > TimeUnit.SECONDS.toNanos(MAX_CPU_SECONDS)) {
             throw new LimitExceeded("the script computes longer than [" + MAX_CPU_SECONDS + "s]");
         }
-        if (isOverdue.getAsBoolean()) {
+        if (!awaitTurn()) {
             throw new LimitExceeded("the scripts of the request have run out of time");
         }
         nextClockNanos = System.nanoTime() + CLOCK_NANOS;

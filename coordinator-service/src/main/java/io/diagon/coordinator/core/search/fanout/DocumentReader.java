@@ -6,6 +6,7 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.ShardKey;
 import io.diagon.coordinator.core.access.Access;
+import io.diagon.coordinator.core.cluster.Cancellation;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.CrashingRequests;
 import io.diagon.coordinator.core.cluster.NodeClient;
@@ -156,12 +157,14 @@ public final class DocumentReader {
         private final RequestMemory memory;
         private final GetResult[] results;
         private final TrackedRequest tracked;
+        private final Cancellation cancellation = new Cancellation();
         /** The items without a result, by the ordinal of their shard. */
         private List<ShardItems> missing = new ArrayList<>();
 
         MultiGet(List<GetItem> items, ReadOptions options, RequestMemory memory) {
             this.options = options;
             this.memory = memory;
+            memory.onAbandon(cancellation::cancel);
             this.results = new GetResult[items.size()];
             ClusterState state = watcher.current();
             Map<ShardKey, List<RoutedItem>> byShard = new LinkedHashMap<>();
@@ -250,7 +253,7 @@ public final class DocumentReader {
 
         private PendingResult<ShardFanOut<ShardDocuments>> send() {
             ShardFanOut<ShardDocuments> fanOut = new ShardFanOut<>(
-                    group -> client.get(group.node(), request(group), timeout(group)),
+                    group -> cancellation.add(client.get(group.node(), request(group), timeout(group))),
                     this::decode,
                     shard -> locate(shard.awaitsFailover() ? watcher.current() : watcher.refresh(), shard, true),
                     null,
