@@ -17,20 +17,11 @@ import org.springframework.context.annotation.FullyQualifiedAnnotationBeanNameGe
         nameGenerator = FullyQualifiedAnnotationBeanNameGenerator.class,
         excludeFilters = @ComponentScan.Filter(ManagementContextConfiguration.class))
 public class CoordinatorApplication {
-    /**
-     * The JVM does not preempt a virtual thread that computes. With one carrier thread per core, as by default, as many
-     * long requests would stop all other virtual threads. With more carriers the kernel shares the cores. Each costs a
-     * stack, once it is needed.
-     */
-    private static final int CARRIERS_PER_CORE = 16;
 
-    /** Limits the DNS cache time and sets the default number of carrier threads before Spring starts. */
+    /** Limits the DNS cache time before Spring starts. */
     public static void main(String[] args) {
         DnsCache.limitTtl();
-        System.getProperties()
-                .putIfAbsent(
-                        "jdk.virtualThreadScheduler.parallelism",
-                        String.valueOf(CARRIERS_PER_CORE * Runtime.getRuntime().availableProcessors()));
+
         SpringApplication.run(CoordinatorApplication.class, args);
     }
 }

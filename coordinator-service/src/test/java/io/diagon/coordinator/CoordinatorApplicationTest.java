@@ -148,6 +148,7 @@ class CoordinatorApplicationTest {
                         .addRoles(NodeRole.COORDINATOR))
                 .build());
         assertThat(watcher.await(known -> known.version() == 2, LONG)).isTrue();
+        get("/books/_explain/1"); // waits for the worker
         assertThat(probe("readiness")).isEqualTo(200);
 
         CountDownLatch refused = new CountDownLatch(1);

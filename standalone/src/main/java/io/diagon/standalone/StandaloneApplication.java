@@ -106,6 +106,9 @@ public final class StandaloneApplication implements AutoCloseable {
                             "logging.level.org.opensearch=off", // as in a data node, whose levels the next role resets
                             "logging.level.com.azure=off",
                             "diagon.shutdown.grace=0s",
+                            "diagon.worker.enabled=${diagon.security.enabled:false}", // without logins, the user is
+                            // trusted
+                            "diagon.worker.keep-ready=false",
                             "diagon.path.data="
                                     + defaultDirectory(System.getenv("XDG_DATA_HOME"), System.getProperty("user.home")),
                             "diagon.path.repo=${diagon.path.data}/repositories",

@@ -7,6 +7,7 @@ import io.diagon.coordinator.core.cluster.MasterClient;
 import io.diagon.coordinator.core.cluster.MasterHttpSource;
 import io.diagon.coordinator.core.cluster.NodeConnections;
 import io.diagon.coordinator.core.cluster.Registration;
+import io.diagon.coordinator.core.worker.FrontClient;
 import io.diagon.kubernetes.DynamicSettings;
 import io.diagon.tls.NetworkSettings;
 import io.micrometer.core.instrument.Gauge;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
@@ -31,6 +33,7 @@ import org.springframework.context.ApplicationListener;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Profile;
 import org.springframework.http.client.ReactorResourceFactory;
 import reactor.netty.resources.LoopResources;
 
@@ -44,9 +47,11 @@ class ClusterConfiguration {
     @Bean
     @ConditionalOnMissingBean
     @ConditionalOnBooleanProperty(name = NetworkSettings.SECURITY, havingValue = false, matchIfMissing = true)
-    ClusterStateWatcher.Source clusterStateSource(DiscoveryProperties properties) {
-        return new MasterHttpSource(
-                properties.masterHttp(), properties.discovery().connectTimeout());
+    ClusterStateWatcher.Source clusterStateSource(DiscoveryProperties properties, @Nullable FrontClient front) {
+        return front != null
+                ? front::fetch
+                : new MasterHttpSource(
+                        properties.masterHttp(), properties.discovery().connectTimeout());
     }
 
     /** One event loop for each processor. They serve clients and the connections to data nodes. */
@@ -56,6 +61,7 @@ class ClusterConfiguration {
     }
 
     @Bean
+    @Profile(FrontClient.IN_FRONT)
     ReactorResourceFactory reactorResources(LoopResources loops) {
         ReactorResourceFactory resources = new ReactorResourceFactory();
         resources.setUseGlobalResources(false);
@@ -115,8 +121,9 @@ class ClusterConfiguration {
     }
 
     @Bean
-    Registration registration(MasterClient master) {
-        return new Registration(master, HEARTBEAT_INTERVAL);
+    Registration registration(
+            MasterClient master, @Value("${" + FrontConfiguration.NODE_ID + ":${random.uuid}}") String id) {
+        return new Registration(id, master, HEARTBEAT_INTERVAL);
     }
 
     /**
@@ -124,6 +131,7 @@ class ClusterConfiguration {
      * has a port of its own.
      */
     @Bean
+    @Profile(FrontClient.IN_FRONT)
     ApplicationListener<WebServerInitializedEvent> registrationStart(
             Registration registration, DiscoveryProperties properties) {
         return event -> {
@@ -145,14 +153,17 @@ class ClusterConfiguration {
      * and stays so, because it can still serve searches.
      */
     @Bean
+    @Profile(FrontClient.IN_FRONT)
     HealthIndicator clusterStateHealthIndicator(
             ClusterStateWatcher watcher,
             Registration registration,
             @Value("${diagon.discovery.join-time:30s}") Duration joinTime,
+            @Nullable BooleanSupplier hasWorkerStarted,
             @Nullable SecuritySource security) {
         long joinEnd = System.nanoTime() + joinTime.toNanos();
         return () -> watcher.current().known()
                         && (watcher.current().node(registration.id()) != null || System.nanoTime() - joinEnd > 0)
+                        && (hasWorkerStarted == null || hasWorkerStarted.getAsBoolean())
                         && (security == null || security.current().version() > 0)
                 ? Health.up()
                         .withDetail("version", watcher.current().version())

@@ -13,9 +13,11 @@ import io.diagon.coordinator.api.snapshot.Restores;
 import io.diagon.coordinator.api.snapshot.SnapshotCommands;
 import io.diagon.coordinator.core.access.resources.SecurityStore;
 import io.diagon.coordinator.core.admin.ResourceType;
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.Registration;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.core.jobs.Jobs;
+import io.diagon.coordinator.core.worker.FrontClient;
 import io.diagon.dsl.json.Json;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.NodeRole;
@@ -37,6 +39,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Profile;
 
 /** The components of snapshots, rollovers and policies. */
 @Configuration(proxyBeanMethods = false)
@@ -90,8 +93,16 @@ class LifecycleConfiguration {
         return timer::shutdownNow;
     }
 
+    /** A worker runs only local jobs. */
+    @Bean
+    @Profile(FrontClient.IN_WORKER)
+    Jobs workerJobs(ClusterStateWatcher watcher, InstantSource clock) {
+        return new Jobs(watcher::current, "", clock, Thread::startVirtualThread);
+    }
+
     /** Invalid properties stop the start. */
     @Bean
+    @Profile(FrontClient.IN_FRONT)
     Jobs jobs(
             IndexAction.Clients cluster,
             ManagedIndices indices,

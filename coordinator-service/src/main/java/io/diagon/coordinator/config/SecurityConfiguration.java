@@ -17,6 +17,7 @@ import io.diagon.coordinator.core.access.resources.SecuritySource;
 import io.diagon.coordinator.core.access.resources.SecurityStore;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.CoordinatorClient;
+import io.diagon.coordinator.core.worker.FrontClient;
 import io.diagon.coordinator.http.RestSecurity;
 import io.diagon.error.SearchException;
 import io.diagon.membership.LeaderClient;
@@ -44,6 +45,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.TrustManager;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Value;
@@ -56,6 +58,7 @@ import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.Profile;
 import org.springframework.core.env.Environment;
 
 /** TLS for the REST API, logins and the audit log. */
@@ -76,6 +79,7 @@ class SecurityConfiguration {
 
     @Bean
     @ConditionalOnBooleanProperty(name = "diagon.security.http.tls", matchIfMissing = true)
+    @Profile(FrontClient.IN_FRONT)
     WebServerFactoryCustomizer<NettyReactiveWebServerFactory> https(
             SecurityProperties properties, Certificates httpCertificates) throws SSLException {
         SslContextBuilder builder = SslContextBuilder.forServer(httpCertificates.keys())
@@ -108,13 +112,17 @@ class SecurityConfiguration {
     }
 
     @Bean
-    SecuritySource securitySource(ClusterConfiguration.DiscoveryProperties discovery, GrpcChannels channels) {
-        return new SecuritySource(new LeaderClient(
-                MasterAddresses.of(discovery.masters())::current, channels::open, () -> ClusterState.UNKNOWN));
+    SecuritySource securitySource(
+            ClusterConfiguration.DiscoveryProperties discovery, GrpcChannels channels, @Nullable FrontClient front) {
+        return front != null
+                ? new SecuritySource(front::watch)
+                : new SecuritySource(new LeaderClient(
+                        MasterAddresses.of(discovery.masters())::current, channels::open, () -> ClusterState.UNKNOWN));
     }
 
     /** Creates the first user as soon as a master answers. The coordinator is not ready before. */
     @Bean(destroyMethod = "shutdownNow")
+    @Profile(FrontClient.IN_FRONT)
     ExecutorService firstUser(SecurityProperties properties, SecurityStore store, ClusterStateWatcher watcher)
             throws IOException {
         if (properties.admin().passwordFile().isEmpty()) {
@@ -171,7 +179,12 @@ class SecurityConfiguration {
             ClusterStateWatcher watcher,
             @Value("${diagon.node.name:coordinator}") String node,
             Environment environment,
-            MeterRegistry meters) {
+            MeterRegistry meters,
+            @Nullable FrontClient front) {
+        if (front != null) {
+            return new AuditLog(
+                    properties.audit().requests(), source::current, watcher::current, node, front::audit, meters);
+        }
         ContextBase context = new ContextBase();
         String file = properties.audit().file();
         OutputStreamAppender<String> out = file.isEmpty() ? new ConsoleAppender<>() : rollingFile(file, context);

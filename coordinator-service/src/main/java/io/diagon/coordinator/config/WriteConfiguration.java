@@ -15,6 +15,7 @@ import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.tasks.SearchTasks;
 import io.diagon.coordinator.core.tasks.TaskRegistry;
+import io.diagon.coordinator.core.worker.FrontClient;
 import io.diagon.coordinator.core.write.BulkExecutor;
 import io.diagon.coordinator.core.write.WriteMetrics;
 import io.diagon.ingest.IngestPipelines;
@@ -27,6 +28,7 @@ import io.diagon.memory.RequestBreaker;
 import io.diagon.script.ScriptThreads;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
+import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -39,9 +41,14 @@ import org.springframework.core.env.Environment;
 class WriteConfiguration {
     @Bean
     MasterClient masterClient(
-            ClusterConfiguration.DiscoveryProperties discovery, GrpcChannels channels, ClusterStateWatcher watcher) {
+            ClusterConfiguration.DiscoveryProperties discovery,
+            GrpcChannels channels,
+            ClusterStateWatcher watcher,
+            @Nullable FrontClient front) {
         MasterAddresses masters = MasterAddresses.of(discovery.masters());
-        MasterVersions.requireSupported(masters.current(), channels::open);
+        if (front == null) {
+            MasterVersions.requireSupported(masters.current(), channels::open);
+        }
         return new MasterClient(masters, channels::open, watcher);
     }
 

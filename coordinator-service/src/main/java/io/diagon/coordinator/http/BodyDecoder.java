@@ -3,7 +3,6 @@ package io.diagon.coordinator.http;
 import io.diagon.dsl.json.DocumentJson;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.memory.HeapArrays;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
@@ -31,7 +30,7 @@ import tools.jackson.core.StreamWriteFeature;
  */
 record BodyDecoder(String encoding, ContentFormat format) {
     private static final String IDENTITY = "identity";
-    private static final BodyDecoder NONE = new BodyDecoder(IDENTITY, ContentFormat.JSON);
+    static final BodyDecoder NONE = new BodyDecoder(IDENTITY, ContentFormat.JSON);
 
     /** Jackson hands the values that JSON lacks to this context. */
     private static final ObjectWriteContext BINARY_AS_BASE64 = new ObjectWriteContext.Base() {
@@ -63,7 +62,7 @@ record BodyDecoder(String encoding, ContentFormat format) {
      */
     static BodyDecoder of(
             HttpRequest request, Map<String, String> query, RequestBodies.Body body, @Nullable String otherType) {
-        if (body.size() == 0) {
+        if (body.size() == 0 && body.rest() == null) {
             String source = query.get(GlobalParameters.SOURCE.name());
             if (source == null) {
                 return NONE;
@@ -93,6 +92,11 @@ record BodyDecoder(String encoding, ContentFormat format) {
         return new BodyDecoder(encoding, format == null ? ContentFormat.JSON : format);
     }
 
+    /** Whether the front should decode a body of this size. It expects JSON to compress to an eighth. */
+    boolean isSmall(int bytes, int maxBytes) {
+        return format == ContentFormat.JSON && (encoding.equals(IDENTITY) ? bytes : 8L * bytes) <= maxBytes;
+    }
+
     /** Whether {@link #decode} has work to do, which no event loop may do. */
     boolean isNeeded() {
         return !equals(NONE);
@@ -108,7 +112,7 @@ record BodyDecoder(String encoding, ContentFormat format) {
                 body.rewrite(this::decompress);
             }
             if (format != ContentFormat.JSON) {
-                body.memory().add(2 * HeapArrays.parserBytes(body.size()), "<request_body>");
+
                 body.rewrite(this::convert);
             }
         } catch (IOException | JacksonException malformed) {

@@ -4,6 +4,7 @@ import static io.diagon.error.SearchException.invalid;
 
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestMemory;
+import io.diagon.worker.CancelReason;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFuture;
@@ -31,8 +32,10 @@ import org.jspecify.annotations.Nullable;
  * The connection of one client. Lets a request log in, reads its whole body, lets the dispatcher process it, and only
  * then starts with the next one. Requests for management endpoints are passed on to Spring Boot's handlers. All methods
  * except {@link #write}, {@link #finish} and {@link #close} run on the connection's event loop.
+ *
+ * <p>The file has over 400 lines, because all its methods change one state machine.
  */
-final class HttpConnection extends ChannelDuplexHandler {
+final class HttpConnection extends ChannelDuplexHandler implements ResponseChannel {
     /** After this time, a body has to arrive at the minimum rate. */
     private static final long MIN_RATE_AFTER_SECONDS = 60;
 
@@ -49,6 +52,8 @@ final class HttpConnection extends ChannelDuplexHandler {
     private volatile boolean isProcessing;
     /** Of the request that is processed. */
     private @Nullable RequestMemory processed;
+
+    private volatile @Nullable FrontScope scope;
 
     private volatile long lastRead = System.nanoTime();
     /** Whether a request waits for the check of its credentials. Nothing is read meanwhile. */
@@ -87,7 +92,16 @@ final class HttpConnection extends ChannelDuplexHandler {
         return Objects.requireNonNull(context);
     }
 
-    private record Incoming(HttpRequest request, RestSecurity.Login login, RequestBodies.Body body, long since) {}
+    private record Incoming(HttpRequest request, RestSecurity.Login login, RequestBodies.Body body, long since) {
+        boolean isStreamed() {
+            return body.rest() != null;
+        }
+
+        boolean waitsForWorker() {
+            BodyStream rest = body.rest();
+            return rest != null && rest.isFull();
+        }
+    }
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
@@ -105,8 +119,11 @@ final class HttpConnection extends ChannelDuplexHandler {
 
     /** The next request waits until the client reads the earlier responses, which would otherwise fill the memory. */
     private boolean mayReceive() {
+        Incoming current = incoming;
         return !isLoggingIn
-                && (incoming != null || (!isProcessing && context().channel().isWritable()));
+                && (current != null
+                        ? !current.waitsForWorker()
+                        : !isProcessing && context().channel().isWritable());
     }
 
     @Override
@@ -201,28 +218,56 @@ final class HttpConnection extends ChannelDuplexHandler {
 
     private void onBodyPart(HttpContent part) {
         Incoming current = incoming;
-        if (current != null && !isProcessing && !isClosing) {
+        if (current != null && (current.isStreamed() || (!isProcessing && !isClosing))) {
             try {
-                if (part.decoderResult().isFailure()) {
-                    throw invalid("the request body is not valid");
-                }
-                if (current.login().refusal() == null) {
-                    if (!current.login().isGuest()) {
-                        headBytes().clear(); // of the chunked encoding
-                    }
-                    current.body().add(part.content());
-                }
+                addToBody(current, part);
             } catch (SearchException rejected) {
-                process(current, rejected);
+                reject(current, rejected);
             }
         }
         if (part instanceof LastHttpContent) {
             incoming = null;
+            BodyStream rest = current == null ? null : current.body().rest();
             if (isClosing) {
                 close();
+            } else if (rest != null) {
+                rest.end();
             } else if (current != null && !isProcessing) {
                 process(current, null);
             }
+        }
+    }
+
+    /** A request with a large body begins before the end of the body, which flows on to the worker. */
+    private void addToBody(Incoming current, HttpContent part) {
+        if (part.decoderResult().isFailure()) {
+            throw invalid("the request body is not valid");
+        }
+        if (current.login().refusal() != null) {
+            return;
+        }
+        RequestBodies.Body body = current.body();
+        if (!current.login().isGuest()) {
+            headBytes().clear(); // of the chunked encoding
+            if (!current.isStreamed()
+                    && connections.dispatcher().hasWorker()
+                    && body.exceeds(Placement.MAX_BODY_BYTES, part.content())) {
+                body.continueIn(new BodyStream(() -> context().executor().execute(() -> {
+                    lastRead = System.nanoTime();
+                    drainQueue();
+                })));
+                process(current, null);
+            }
+        }
+        body.add(part.content());
+    }
+
+    private void reject(Incoming current, RuntimeException reason) {
+        BodyStream rest = current.body().rest();
+        if (rest == null) {
+            process(current, reason);
+        } else {
+            rest.fail(reason);
         }
     }
 
@@ -238,6 +283,8 @@ final class HttpConnection extends ChannelDuplexHandler {
                 && (hasLoggedIn || !current.login().isGuest())
                 && !connections.stopping()
                 && HttpUtil.isKeepAlive(current.request());
+        FrontScope started = new FrontScope(current.since(), current.body().memory());
+        scope = started;
         HttpResponseStream response = new HttpResponseStream(this, current.request(), keepAlive);
         connections
                 .dispatcher()
@@ -247,19 +294,23 @@ final class HttpConnection extends ChannelDuplexHandler {
                         current.body(),
                         rejection,
                         response,
+                        started,
                         context().channel().eventLoop());
     }
 
-    ByteBuf newBuffer(int bytes) {
+    @Override
+    public ByteBuf newBuffer(int bytes) {
         return context().alloc().ioBuffer(bytes);
     }
 
-    ChannelFuture write(HttpObject part) {
+    @Override
+    public ChannelFuture write(HttpObject part) {
         return context().writeAndFlush(part);
     }
 
     /** Sends the last part of a response and continues with the next request. */
-    void finish(HttpObject last, boolean keepAlive) {
+    @Override
+    public void finish(HttpObject last, boolean keepAlive) {
         if (!onLoop()) {
             context().executor().execute(() -> finish(last, keepAlive));
             return;
@@ -268,6 +319,7 @@ final class HttpConnection extends ChannelDuplexHandler {
         lastRead = System.nanoTime(); // a long request is no idle time
         isProcessing = false;
         processed = null;
+        scope = null;
         if (keepAlive && !connections.stopping()) {
             drainQueue();
         } else if (incoming == null) {
@@ -297,15 +349,17 @@ final class HttpConnection extends ChannelDuplexHandler {
         queued.clear();
     }
 
-    boolean isMemoryShort() {
-        return connections.bodies().isMemoryShort();
+    @Override
+    public boolean isMemoryShort() {
+        return connections.bodies().isMemoryShort() || connections.dispatcher().isWorkerMemoryShort();
     }
 
     private boolean onLoop() {
         return context().channel().eventLoop().inEventLoop();
     }
 
-    void close() {
+    @Override
+    public void close() {
         var _ = context().close();
     }
 
@@ -334,7 +388,11 @@ final class HttpConnection extends ChannelDuplexHandler {
     void checkTimeouts(long now, HttpConnections.Limits limits) {
         long silent = now - lastRead;
         Incoming current = incoming;
-        if (isProcessing) {
+        FrontScope running = scope;
+        if (running != null) {
+            running.checkDeadline(now, limits.requestTimeout().get());
+        }
+        if (isProcessing && (current == null || !current.isStreamed() || current.waitsForWorker())) {
             return;
         }
         if (isClosing) {
@@ -348,7 +406,9 @@ final class HttpConnection extends ChannelDuplexHandler {
         } else if (current != null && isTooSlow(current, now, limits)) {
             context().executor().execute(() -> {
                 Incoming late = incoming;
-                if (late != null && !isProcessing && isTooSlow(late, now, limits)) {
+                if (late != null && late.isStreamed()) {
+                    close();
+                } else if (late != null && !isProcessing && isTooSlow(late, now, limits)) {
                     incoming = null;
                     process(late, new SocketTimeoutException("request body arrives too slowly"));
                 }
@@ -359,13 +419,16 @@ final class HttpConnection extends ChannelDuplexHandler {
     private boolean isTooSlow(Incoming request, long now, HttpConnections.Limits limits) {
         long seconds = TimeUnit.NANOSECONDS.toSeconds(now - request.since());
         return now - lastRead > limits.readTimeout().toNanos()
-                || (seconds > MIN_RATE_AFTER_SECONDS && request.body().size() < seconds * MIN_BYTES_PER_SECOND);
+                || (seconds > MIN_RATE_AFTER_SECONDS && request.body().receivedBytes() < seconds * MIN_BYTES_PER_SECOND)
+                || seconds > limits.requestTimeout().get().toSeconds();
     }
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
         Incoming current = incoming;
-        if (current != null && !isProcessing) {
+        if (current != null && current.isStreamed()) {
+            reject(current, CancelReason.DISCONNECT.toException());
+        } else if (current != null && !isProcessing) {
             current.body().close();
         }
         if (processed != null) {

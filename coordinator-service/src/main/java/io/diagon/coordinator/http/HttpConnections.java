@@ -8,6 +8,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.context.SmartLifecycle;
@@ -27,7 +28,12 @@ final class HttpConnections implements SmartLifecycle {
      * @param idleTimeout how long a connection may be idle between requests
      * @param readTimeout how long a client may send nothing within a request
      */
-    record Limits(int connections, long headBytes, Duration idleTimeout, Duration readTimeout) {}
+    record Limits(
+            int connections,
+            long headBytes,
+            Duration idleTimeout,
+            Duration readTimeout,
+            Supplier<Duration> requestTimeout) {}
 
     private final RestDispatcher dispatcher;
     private final RestSecurity security;
@@ -115,7 +121,7 @@ final class HttpConnections implements SmartLifecycle {
 
     @Override
     public void start() {
-        long period = Math.max(1, limits.readTimeout().toMillis() / 4);
+        long period = Math.clamp(limits.readTimeout().toMillis() / 4, 1, 1000);
         checks = timer.scheduleWithFixedDelay(
                 () -> {
                     long now = System.nanoTime();

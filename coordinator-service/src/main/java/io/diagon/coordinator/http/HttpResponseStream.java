@@ -1,12 +1,14 @@
 package io.diagon.coordinator.http;
 
+import com.google.protobuf.ByteString;
+import io.diagon.coordinator.core.cluster.EventLoops;
 import io.diagon.error.Attempt;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.RequestScope;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
-import io.netty.channel.ChannelFuture;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpHeadersFactory;
@@ -19,6 +21,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.util.concurrent.Future;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -51,26 +54,31 @@ final class HttpResponseStream extends OutputStream implements RestResponse.Chun
      */
     private static final long SHORT_WRITE_TIMEOUT_SECONDS = 2;
 
-    private final HttpConnection connection;
+    private final ResponseChannel connection;
     private final HttpRequest request;
     private final HttpHeaders headers =
             DefaultHttpHeadersFactory.headersFactory().newHeaders();
     private boolean keepAlive;
+    private boolean isRelayed;
     private int status = HttpResponseStatus.OK.code();
     /** From the pool of the connection, which sends it without a copy. {@link #finish} or {@link #abort} returns it. */
     private ByteBuf part = Unpooled.EMPTY_BUFFER;
 
-    private @Nullable ChannelFuture lastPart;
+    private @Nullable Future<?> lastPart;
 
     /** Null unless the response is compressed. */
     private @Nullable Gzip gzip;
 
     private RestResponse.@Nullable StreamResponse stream;
 
-    HttpResponseStream(HttpConnection connection, HttpRequest request, boolean keepAlive) {
+    HttpResponseStream(ResponseChannel connection, HttpRequest request, boolean keepAlive) {
         this.connection = connection;
         this.request = request;
         this.keepAlive = keepAlive;
+    }
+
+    int status() {
+        return status;
     }
 
     void status(int code) {
@@ -126,9 +134,19 @@ final class HttpResponseStream extends OutputStream implements RestResponse.Chun
         if (isCancelled()) {
             throw new SearchException(ErrorCode.TASK_CANCELLED, "the task was cancelled");
         }
+        RequestScope.current().renewDeadline();
         write(bytes, 0, length);
         sendPart();
         awaitClient(Objects.requireNonNull(lastPart));
+    }
+
+    /** Passes on a part that a worker has written and compressed. {@link #finish} sends the last one. */
+    void relay(ByteString content, boolean isLast) throws IOException {
+        isRelayed = true;
+        part = connection.newBuffer(content.size()).writeBytes(content.asReadOnlyByteBuffer());
+        if (!isLast) {
+            sendPart();
+        }
     }
 
     private boolean isCancelled() {
@@ -143,8 +161,8 @@ final class HttpResponseStream extends OutputStream implements RestResponse.Chun
     }
 
     private void sendPart() throws IOException {
-        Attempt.requireVirtualThread();
-        ChannelFuture before = lastPart;
+        EventLoops.requireOtherThread();
+        Future<?> before = lastPart;
         if (before == null) {
             chooseEncoding();
             if (request.protocolVersion().equals(HttpVersion.HTTP_1_0)) {
@@ -159,7 +177,7 @@ final class HttpResponseStream extends OutputStream implements RestResponse.Chun
         lastPart = connection.write(new DefaultHttpContent(takePart(false)));
     }
 
-    private void awaitClient(ChannelFuture sent) throws IOException {
+    private void awaitClient(Future<?> sent) throws IOException {
         try {
             long waited = 0;
             while (!sent.await(SHORT_WRITE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
@@ -183,7 +201,7 @@ final class HttpResponseStream extends OutputStream implements RestResponse.Chun
     }
 
     private void chooseEncoding() {
-        String accepted = stream != null || part.writerIndex() < MIN_COMPRESSED_BYTES
+        String accepted = stream != null || isRelayed || part.writerIndex() < MIN_COMPRESSED_BYTES
                 ? null
                 : request.headers().get(HttpHeaderNames.ACCEPT_ENCODING);
         if (accepted != null

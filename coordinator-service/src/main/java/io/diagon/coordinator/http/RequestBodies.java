@@ -8,6 +8,7 @@ import io.diagon.memory.FairShare;
 import io.diagon.memory.HeapArrays;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
+import io.diagon.worker.CancelReason;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.ByteArrayInputStream;
@@ -15,6 +16,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Buffers request bodies. One limit applies to each body, another one to all bodies together. Memory is reserved as a
@@ -49,6 +51,7 @@ final class RequestBodies {
         private int size;
         private long contentLength = -1;
         private long reserved;
+        private volatile @Nullable BodyStream rest;
 
         private Body(String user) {
             this.memory = breaker.open(user);
@@ -66,13 +69,43 @@ final class RequestBodies {
         /** @param length the {@code Content-Length}; negative: unknown */
         void checkLength(long length) {
             if (length > maxBytes) {
-                throw tooLong();
+                throw tooLong(maxBytes);
             }
             contentLength = length;
         }
 
+        /** Whether the body is known to have more bytes than the limit, after this part. */
+        boolean exceeds(long limit, ByteBuf part) {
+            return Math.max(contentLength, (long) size + part.readableBytes()) > limit;
+        }
+
+        /** Further parts go to the stream. */
+        void continueIn(BodyStream stream) {
+            reserve(2L * BodyStream.MAX_QUEUED_BYTES);
+            rest = stream;
+        }
+
+        /** Null if {@link #content} is the whole body. */
+        @Nullable
+        BodyStream rest() {
+            return rest;
+        }
+
+        long receivedBytes() {
+            BodyStream stream = rest;
+            return size + (stream == null ? 0 : stream.totalBytes());
+        }
+
         void add(ByteBuf part) {
             int length = part.readableBytes();
+            BodyStream stream = rest;
+            if (stream != null) {
+                if (receivedBytes() + length > maxBytes) {
+                    throw tooLong(maxBytes);
+                }
+                stream.add(part);
+                return;
+            }
             if (length > bytes.length - size) {
                 grow((long) size + length);
             }
@@ -105,7 +138,7 @@ final class RequestBodies {
 
         private void grow(long needed) {
             if (needed > maxBytes) {
-                throw tooLong();
+                throw tooLong(maxBytes);
             }
             long most = contentLength < 0 ? maxBytes : Math.max(needed, contentLength);
             // The last step is larger, which spares a bulk half of its copies. A client must still send a quarter.
@@ -133,13 +166,17 @@ final class RequestBodies {
 
         @Override
         public void close() {
+            BodyStream stream = rest;
+            if (stream != null) {
+                stream.fail(CancelReason.DISCONNECT.toException());
+            }
             inFlight.release(memory.user(), reserved);
             reserved = 0;
             memory.close();
         }
     }
 
-    private SearchException tooLong() {
+    static SearchException tooLong(long maxBytes) {
         return new SearchException(
                 ErrorCode.CONTENT_TOO_LONG,
                 "entity content is longer than the configured buffer limit [" + maxBytes + "]");

@@ -1,22 +1,27 @@
 package io.diagon.coordinator.http;
 
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.worker.FrontClient;
 import io.diagon.memory.BreakerLimit;
 import io.diagon.memory.Ledger;
 import io.diagon.memory.RequestBreaker;
+import io.diagon.settings.ClusterSettings;
 import io.diagon.tracing.Tracing;
+import io.diagon.worker.Worker;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.reactor.netty.NettyReactiveWebServerFactory;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Profile;
 import org.springframework.util.unit.DataSize;
 import reactor.netty.NettyPipeline;
 import reactor.netty.resources.LoopResources;
@@ -36,21 +41,17 @@ class RestConfiguration {
     }
 
     @Bean
-    HttpConnections httpConnections(
-            RestRoutes routes,
-            Optional<RestSecurity> security,
+    RestDispatcher restDispatcher(
+            RestRoutes routes, MeterRegistry meters, Cors cors, Tracing tracing, @Nullable WorkerRequests worker) {
+        return new RestDispatcher(routes, new RestMetrics(meters), cors, tracing, worker);
+    }
+
+    @Bean
+    RequestBodies requestBodies(
             MeterRegistry meters,
-            Tracing tracing,
             RequestBreaker breaker,
             Ledger ledger,
-            LoopResources loops,
-            Cors cors,
-            @Value("${management.endpoints.web.base-path:/actuator}") String managementPath,
-            @Value("${diagon.http.max-content-length:100MB}") DataSize maxContentLength,
-            ConnectionStats stats,
-            @Value("${diagon.http.max-connections:8192}") int maxConnections,
-            @Value("${diagon.http.idle-timeout:1h}") Duration idle,
-            @Value("${diagon.http.read-timeout:20s}") Duration readTimeout) {
+            @Value("${diagon.http.max-content-length:100MB}") DataSize maxContentLength) {
 
         long limit = (long) (Runtime.getRuntime().maxMemory() * BODY_SHARE);
         RequestBodies bodies = new RequestBodies(
@@ -61,12 +62,44 @@ class RestConfiguration {
         Gauge.builder("diagon.rest.in.flight.limit.bytes", () -> limit)
                 .description("limit for the request bodies in memory")
                 .register(meters);
+        return bodies;
+    }
+
+    @Bean
+    @Profile(FrontClient.IN_WORKER)
+    Worker.Handler frontRequests(
+            RestDispatcher dispatcher,
+            Optional<RestSecurity> security,
+            RequestBodies bodies,
+            ClusterStateWatcher watcher) {
+        return new FrontRequests(dispatcher, security.orElse(RestSecurity.OFF), bodies, watcher);
+    }
+
+    @Bean
+    @Profile(FrontClient.IN_FRONT)
+    HttpConnections httpConnections(
+            RestDispatcher dispatcher,
+            Optional<RestSecurity> security,
+            RequestBodies bodies,
+            LoopResources loops,
+            ClusterStateWatcher watcher,
+            @Value("${management.endpoints.web.base-path:/actuator}") String managementPath,
+            ConnectionStats stats,
+            @Value("${diagon.http.max-connections:8192}") int maxConnections,
+            @Value("${diagon.http.idle-timeout:1h}") Duration idle,
+            @Value("${diagon.http.read-timeout:20s}") Duration readTimeout) {
         return new HttpConnections(
-                new RestDispatcher(routes, new RestMetrics(meters), cors, tracing),
+                dispatcher,
                 security.orElse(RestSecurity.OFF),
                 bodies,
                 stats,
-                new HttpConnections.Limits(maxConnections, RequestHeads.DEFAULT_LIMIT, idle, readTimeout),
+                new HttpConnections.Limits(
+                        maxConnections,
+                        RequestHeads.DEFAULT_LIMIT,
+                        idle,
+                        readTimeout,
+                        () -> ClusterSettings.REQUEST_TIMEOUT.in(
+                                watcher.current().settings())),
                 security.isPresent() ? "" : managementPath,
                 loops.onServer(LoopResources.DEFAULT_NATIVE));
     }
@@ -95,6 +128,7 @@ class RestConfiguration {
 
     /** Adds {@link HttpConnection} to each connection, before Spring Boot's own handlers. */
     @Bean
+    @Profile(FrontClient.IN_FRONT)
     WebServerFactoryCustomizer<NettyReactiveWebServerFactory> httpServer(HttpConnections connections) {
         return factory -> factory.addServerCustomizers(server ->
                 server.doOnChannelInit((observer, channel, address) -> channel.pipeline()

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.http;
 
+import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.cluster.EventLoops;
 import io.diagon.coordinator.core.cluster.PendingResult;
@@ -8,21 +9,21 @@ import io.diagon.error.Attempt;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
+import io.diagon.memory.RequestScope;
 import io.diagon.tracing.Trace;
 import io.diagon.tracing.Tracing;
 import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
 import java.io.IOException;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -36,26 +37,37 @@ import org.slf4j.MDC;
  */
 final class RestDispatcher {
     private static final Logger LOG = LoggerFactory.getLogger(RestDispatcher.class);
-    private static final String OLD_PLUGINS = "/_opendistro/";
 
     private final RestRoutes routes;
     private final RestMetrics metrics;
     private final Cors cors;
     private final Tracing tracing;
+    private final @Nullable WorkerRequests worker;
     private final ConsoleFiles console = new ConsoleFiles();
 
-    RestDispatcher(RestRoutes routes, RestMetrics metrics, Cors cors, Tracing tracing) {
+    /** @param worker null: this process does all the work */
+    RestDispatcher(
+            RestRoutes routes, RestMetrics metrics, Cors cors, Tracing tracing, @Nullable WorkerRequests worker) {
+        this.worker = worker;
         this.tracing = tracing;
         this.cors = cors;
         this.routes = routes;
         this.metrics = metrics;
     }
 
+    boolean hasWorker() {
+        return worker != null;
+    }
+
+    boolean isWorkerMemoryShort() {
+        return worker != null && worker.isMemoryShort();
+    }
+
     /**
-     * Processes a request. Must be called on the event loop of its connection. Work that may block moves to a virtual
-     * thread.
+     * Processes a request.
      *
      * @param rejection why the request is rejected without being processed; null: it is processed
+     * @param loop runs the caller, so work that may block moves to a virtual thread; null: the caller does all work
      */
     void dispatch(
             HttpRequest request,
@@ -63,8 +75,9 @@ final class RestDispatcher {
             RequestBodies.Body body,
             @Nullable Exception rejection,
             HttpResponseStream out,
-            EventLoop loop) {
-        new Exchange(request, login, body, out, loop).start(rejection);
+            RequestScope scope,
+            @Nullable EventLoop loop) {
+        new Exchange(request, login, body, out, scope, loop).start(rejection);
     }
 
     /** One request and its response. */
@@ -74,20 +87,30 @@ final class RestDispatcher {
         private final RestSecurity.Login login;
         private final RequestBodies.Body body;
         private final HttpResponseStream out;
-        private final EventLoop loop;
+        private final RequestScope scope;
+        private final @Nullable EventLoop loop;
+        /** The body before it is decoded. */
+        private final ByteString sent;
+
         private final @Nullable String opaqueId;
         private Map<String, String> query = Map.of();
         private RestApi api = RestApi.OTHER;
         private @Nullable Throwable cause;
         private boolean isAudited;
         private Trace trace = Trace.NONE;
+        /** Lets the worker answer; null: the request cannot move. */
+        private @Nullable Runnable move;
 
         Exchange(
                 HttpRequest request,
                 RestSecurity.Login login,
                 RequestBodies.Body body,
                 HttpResponseStream out,
-                EventLoop loop) {
+                RequestScope scope,
+                @Nullable EventLoop loop) {
+            this.scope = scope;
+            this.sent = body.content();
+            this.isAudited = loop == null; // by the front
             this.request = request;
             this.login = login;
             this.body = body;
@@ -118,9 +141,9 @@ final class RestDispatcher {
             }
             try {
                 String uri = request.uri();
-                int mark = uri.indexOf('?');
-                String path = mark < 0 ? uri : uri.substring(0, mark);
-                query = parseQuery(mark < 0 ? "" : uri.substring(mark + 1));
+                RequestUri parsed = RequestUri.parse(uri);
+                String path = parsed.rawPath();
+                query = parsed.query();
                 String format = ContentFormat.accepted(
                         request.headers().get(HttpHeaderNames.ACCEPT),
                         request.headers().get(HttpHeaderNames.CONTENT_TYPE));
@@ -128,7 +151,7 @@ final class RestDispatcher {
                     query.putIfAbsent(GlobalParameters.FORMAT.name(), format);
                 }
                 RestMethod method = RestMethod.of(request.method().name());
-                RestRoutes.Match match = routes.find(decodedElements(path));
+                RestRoutes.Match match = routes.find(parsed.elements());
                 RestRoute ofPath = match == null ? null : selectRoute(match, method);
                 if (match == null || ofPath == null) {
                     respond(notFoundOrNotAllowed(match, method, uri, out));
@@ -150,15 +173,83 @@ final class RestDispatcher {
                 if (login.isGuest() && decoder.isNeeded()) {
                     throw SearchException.invalid("a request without a login must have plain JSON");
                 }
-                Runnable work = () -> handle(route, decoder, new Target(method, path, parameters, access));
-                if (route.isNonBlocking() && !decoder.isNeeded() && EventLoops.isShortWork(body.size())) {
-                    work.run();
+                Target target = new Target(method, path, parameters, access);
+                if (worker != null
+                        && scope instanceof FrontScope front
+                        && startsInWorker(worker, front, route, decoder, target)) {
+                    return;
+                }
+                if (loop == null
+                        || (route.isNonBlocking() && !decoder.isNeeded() && EventLoops.isShortWork(body.size()))) {
+                    handle(route, decoder, target);
                 } else {
-                    Thread.startVirtualThread(work);
+                    Thread.startVirtualThread(() -> handle(route, decoder, target));
                 }
             } catch (RuntimeException | Error failure) {
                 respond(onFailure(failure));
             }
+        }
+
+        /** Returns false if the front makes the first attempt. */
+        private boolean startsInWorker(
+                WorkerRequests to, FrontScope front, RestRoute route, BodyDecoder decoder, Target target) {
+            var forwarded =
+                    new WorkerRequests.Request(request, sent, body, target.access(), login.peer(), front.startNanos());
+            front.limitToSmallWork(route.placement() != Placement.FRONT);
+            if (route.placement() == Placement.FRONT) {
+                if (body.rest() != null) {
+                    throw RequestBodies.tooLong(Placement.MAX_BODY_BYTES);
+                }
+                if (decoder.isNeeded()) {
+                    Thread.startVirtualThread(() -> handleDecoded(() -> to.decode(forwarded), route, target));
+                }
+                return decoder.isNeeded();
+            }
+            move = () -> relay(to, forwarded, route.action().isRead() || target.method() == RestMethod.GET);
+            if (body.rest() == null
+                    && decoder.isSmall(body.size(), route.placement().maxBytes())
+                    && ContentFormat.of(query) == ContentFormat.JSON) {
+                return false;
+            }
+            moveToWorker(front);
+            return true;
+        }
+
+        private void handleDecoded(Supplier<ByteString> decoding, RestRoute route, Target target) {
+            try {
+                ByteString json = CurrentUser.call(body.memory().user(), decoding);
+                body.rewrite((_, decoded) -> json.writeTo(decoded));
+            } catch (IOException | RuntimeException failure) {
+                respond(onFailure(failure));
+                return;
+            }
+            handle(route, BodyDecoder.NONE, target);
+        }
+
+        private void moveToWorker(FrontScope front) {
+            Runnable relay = Objects.requireNonNull(move);
+            move = null;
+            cause = null;
+            trace.inject(request.headers()::set);
+            Thread.startVirtualThread(() -> {
+                front.memory().close();
+                CurrentUser.run(body.memory().user(), relay);
+            });
+        }
+
+        private void relay(WorkerRequests to, WorkerRequests.Request forwarded, boolean isRead) {
+            try {
+                to.relay(forwarded, isRead, out, this::audit);
+                finish();
+            } catch (RuntimeException failure) {
+                if (!out.hasStarted()) {
+                    respond(onFailure(failure));
+                    return;
+                }
+                out.abort();
+                LOG.debug("response could not be relayed", failure);
+            }
+            end();
         }
 
         private void serveConsole() {
@@ -176,8 +267,7 @@ final class RestDispatcher {
                 RestResponse response;
                 try {
                     Attempt<RestResponse> attempt = Attempt.of(() -> call(route, decoder, target));
-                    if (attempt.needs(Attempt.Threads.WORKERS)
-                            && !Thread.currentThread().isVirtual()) {
+                    if (attempt.needs(Attempt.Threads.WORKERS) && EventLoops.isCurrentThread()) {
                         Thread.startVirtualThread(() -> handle(route, decoder, target));
                         return;
                     }
@@ -192,10 +282,10 @@ final class RestDispatcher {
         private void respondOrWait(RestResponse response) {
             if (!(response instanceof RestResponse.PendingResponse waiting)) {
                 respond(response);
-            } else if (Thread.currentThread().isVirtual()) {
+            } else if (loop == null || !EventLoops.isCurrentThread()) {
                 advance(waiting.pending());
             } else {
-                await(waiting.pending());
+                await(waiting.pending(), loop);
             }
         }
 
@@ -203,12 +293,12 @@ final class RestDispatcher {
          * Takes the next step on the thread that receives the last response of a data node. If the step may block, a
          * virtual thread takes it.
          */
-        private void await(PendingResult<RestResponse> pending) {
+        private void await(PendingResult<RestResponse> pending, EventLoop timers) {
             AtomicBoolean woken = new AtomicBoolean();
             long wakeAt = pending.responses().wakeAt();
             ScheduledFuture<?> timer = wakeAt == PendingResult.Responses.NEVER
                     ? null
-                    : loop.schedule(
+                    : timers.schedule(
                             () -> {
                                 if (woken.compareAndSet(false, true)) {
                                     Thread.startVirtualThread(() -> advance(pending));
@@ -223,7 +313,7 @@ final class RestDispatcher {
                 if (timer != null) {
                     timer.cancel(false);
                 }
-                trace.run(() -> advanceIfReady(pending));
+                inContext(() -> advanceIfReady(pending));
             });
         }
 
@@ -257,39 +347,46 @@ final class RestDispatcher {
          * is logged meanwhile.
          */
         private void inContext(Runnable work) {
-            if (opaqueId == null) {
-                CurrentUser.run(body.memory().user(), () -> trace.run(work));
-                return;
-            }
-            try (var _ = MDC.putCloseable("opaque_id", opaqueId)) {
-                CurrentUser.run(body.memory().user(), () -> trace.run(work));
+            try (var _ = opaqueId == null ? null : MDC.putCloseable("opaque_id", opaqueId)) {
+                CurrentUser.run(body.memory().user(), () -> scope.run(() -> trace.run(work)));
             }
         }
 
         private RestResponse call(RestRoute route, BodyDecoder decoder, Target target) {
             decoder.decode(body);
+            if (scope.isInFront() && body.size() > route.placement().maxBytes()) {
+                scope.requireWorker();
+            }
             return route.handler()
                     .handle(new RestRequest(
                             target.method(),
                             target.path(),
                             new ParameterValues(target.parameters()),
                             body.content(),
-                            body.memory(),
+                            scope instanceof FrontScope front ? front.memory() : body.memory(),
                             target.access(),
                             login.peer()));
         }
 
         private RestResponse onFailure(Throwable failure) {
-            cause = failure;
-            return RestErrors.response(failure);
+            cause = scope.explain(failure);
+            return RestErrors.response(cause);
+        }
+
+        private void audit(int status) {
+            if (!isAudited) {
+                isAudited = true;
+                login.answered(status);
+            }
         }
 
         private void respond(RestResponse response) {
+            if (move != null && scope instanceof FrontScope front && front.moves()) {
+                moveToWorker(front);
+                return;
+            }
             try {
-                if (!isAudited) {
-                    isAudited = true;
-                    login.answered(response.status());
-                }
+                audit(response.status());
                 write(response);
             } catch (Attempt.Abandoned tooLong) {
                 out.reset();
@@ -302,6 +399,10 @@ final class RestDispatcher {
                 }
                 LOG.debug("response could not be sent", failure);
             }
+            end();
+        }
+
+        private void end() {
             trace.end();
             body.close();
             metrics.requestEnded();
@@ -313,7 +414,7 @@ final class RestDispatcher {
                     && !request.headers().contains(RestSecurity.CONSOLE_HEADER)) {
                 out.header(HttpHeaderNames.WWW_AUTHENTICATE, login.challenge());
             }
-            RestResponse written = response;
+
             try {
                 ResponseWriter.write(response, query, out);
             } catch (RuntimeException | Error failure) {
@@ -321,13 +422,16 @@ final class RestDispatcher {
                     throw failure;
                 }
                 out.reset();
-                written = onFailure(failure);
-                ResponseWriter.write(written, query, out);
+                ResponseWriter.write(onFailure(failure), query, out);
             }
+            finish();
+        }
+
+        private void finish() {
             out.finish();
-            (written.status() < 500 ? trace : trace.failed(Integer.toString(written.status())))
-                    .tag("http.response.status_code", written.status());
-            metrics.recordResponse(api, written.status(), System.nanoTime() - startNanos, cause);
+            (out.status() < 500 ? trace : trace.failed(Integer.toString(out.status())))
+                    .tag("http.response.status_code", out.status());
+            metrics.recordResponse(api, out.status(), System.nanoTime() - startNanos, cause);
         }
     }
 
@@ -361,40 +465,5 @@ final class RestDispatcher {
             parameters.put(route.variables().get(i), values.get(i));
         }
         parameters.computeIfPresent("index", (_, names) -> DateMathNames.resolve(names, System.currentTimeMillis()));
-    }
-
-    /** Decodes the elements after splitting the path, because they may contain encoded slashes. */
-    private static List<String> decodedElements(String rawPath) {
-        // The plugins of OpenSearch still answer under their name in Open Distro.
-        String path =
-                rawPath.startsWith(OLD_PLUGINS) ? "/_plugins/" + rawPath.substring(OLD_PLUGINS.length()) : rawPath;
-        List<String> elements = RestRoutes.elements(path);
-        if (path.indexOf('%') >= 0) {
-            elements.replaceAll(element -> decode(element.replace("+", "%2B")));
-        }
-        return elements;
-    }
-
-    private static Map<String, String> parseQuery(String rawQuery) {
-        Map<String, String> parameters = new LinkedHashMap<>();
-        if (rawQuery.isEmpty()) {
-            return parameters;
-        }
-        for (String pair : rawQuery.split("&", -1)) {
-            if (!pair.isEmpty()) {
-                int equals = pair.indexOf('=');
-                String name = decode(equals < 0 ? pair : pair.substring(0, equals));
-                parameters.put(name, equals < 0 ? "" : decode(pair.substring(equals + 1)));
-            }
-        }
-        return parameters;
-    }
-
-    private static String decode(String text) {
-        try {
-            return URLDecoder.decode(text, StandardCharsets.UTF_8);
-        } catch (IllegalArgumentException malformed) {
-            throw SearchException.invalid("malformed escape in the URI [" + text + "]", malformed);
-        }
     }
 }

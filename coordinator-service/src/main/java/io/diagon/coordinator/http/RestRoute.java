@@ -30,6 +30,7 @@ record RestRoute(
         @Nullable String otherContentType,
         boolean isNonBlocking,
         RestApi api,
+        Placement placement,
         List<String> variables,
         LongAdder requests) {
     private static final Set<String> GLOBAL =

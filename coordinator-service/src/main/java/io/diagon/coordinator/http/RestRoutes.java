@@ -180,6 +180,7 @@ public final class RestRoutes {
                 otherContentType,
                 isNonBlocking,
                 api,
+                api == RestApi.EXPORT ? Placement.WORKER : Placement.of(action),
                 variables,
                 new LongAdder());
         byName.put(method + " " + path, route);

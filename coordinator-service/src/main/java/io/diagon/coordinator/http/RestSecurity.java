@@ -4,6 +4,8 @@ import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.error.SearchException;
 import io.diagon.memory.FairShare;
+import io.diagon.protocol.worker.ForwardedUser;
+import io.diagon.protocol.worker.ResponsePart;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpRequest;
 import java.util.concurrent.CompletableFuture;
@@ -24,6 +26,11 @@ public interface RestSecurity {
 
     /** Must not block. The result never fails. */
     CompletableFuture<Login> login(HttpRequest request, Channel channel);
+
+    /** In a worker: the login that the front has checked. */
+    default Login forwarded(HttpRequest request, ForwardedUser user, String address) {
+        return Login.UNRESTRICTED.resultNow();
+    }
 
     /** The login of one request. */
     interface Login {
@@ -62,5 +69,8 @@ public interface RestSecurity {
         }
 
         default void answered(int status) {}
+
+        /** A worker calls this instead of {@link #answered}, because the front writes the audit log. */
+        default void reportTo(ResponsePart.Builder head) {}
     }
 }

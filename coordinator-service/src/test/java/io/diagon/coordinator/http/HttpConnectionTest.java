@@ -106,14 +106,16 @@ class HttpConnectionTest {
                         routes,
                         new RestMetrics(new SimpleMeterRegistry()),
                         new Cors(true, "/https://.*\\.example/", 60, "GET", "", false),
-                        Tracing.OFF),
+                        Tracing.OFF,
+                        null),
                 (request, _) -> request.uri().equals("/stranger")
                         ? CompletableFuture.completedFuture(new Refused(Authenticator.unauthorized()))
                         : RestSecurity.Login.UNRESTRICTED,
                 new RequestBodies(
                         MAX_BYTES, new FairShare(() -> 10 * MAX_BYTES), new RequestBreaker(() -> MEMORY_BYTES)),
                 new ConnectionStats(),
-                new HttpConnections.Limits(10, MAX_HEAD_BYTES, Duration.ofHours(1), Duration.ofHours(1)),
+                new HttpConnections.Limits(
+                        10, MAX_HEAD_BYTES, Duration.ofHours(1), Duration.ofHours(1), () -> Duration.ofHours(1)),
                 "/actuator",
                 loop);
     }

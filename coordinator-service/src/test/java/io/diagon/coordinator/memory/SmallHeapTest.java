@@ -70,6 +70,7 @@ class SmallHeapTest {
                 state,
                 List.of("-Xmx128m", "-XX:TieredStopAtLevel=1"),
                 "--diagon.http.max-connections=" + MAX_CONNECTIONS,
+                "--diagon.worker.heap=128MB",
                 "--diagon.http.read-timeout=5s");
     }
 

@@ -1,5 +1,6 @@
 package io.diagon.kubernetes;
 
+import com.google.common.collect.Maps;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -26,9 +27,9 @@ import org.springframework.core.env.ConfigurableEnvironment;
 
 /**
  * Applies dynamic settings to the running service. They override the configuration that the service started with. An
- * invalid value is logged and the last valid value stays in effect. Not thread-safe.
+ * invalid value is logged and the last valid value stays in effect. Thread-safe.
  */
-final class DynamicConfiguration {
+public final class DynamicConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(DynamicConfiguration.class);
 
     private final ConfigurableEnvironment environment;
@@ -37,11 +38,16 @@ final class DynamicConfiguration {
     private Map<String, Object> lastValues = Map.of();
 
     /** @param settings the dynamic settings of this service */
-    DynamicConfiguration(
+    public DynamicConfiguration(
             ConfigurableEnvironment environment, LoggingSystem logging, List<DynamicSettings<?>> settings) {
         this.environment = environment;
         this.logLevels = new LogLevels(logging);
         settings.forEach(one -> live.add(live(one)));
+    }
+
+    /** The values of the last {@link #apply}, as texts. */
+    public synchronized Map<String, String> values() {
+        return Maps.transformValues(lastValues, String::valueOf);
     }
 
     private <T> Live<T> live(DynamicSettings<T> settings) {
@@ -62,7 +68,7 @@ final class DynamicConfiguration {
      * @param values all dynamic values by key. A key that is missing now gets back the value that the service started
      *     with.
      */
-    void apply(Map<String, Object> values) {
+    public synchronized void apply(Map<String, Object> values) {
         if (values.equals(lastValues)) {
             return;
         }

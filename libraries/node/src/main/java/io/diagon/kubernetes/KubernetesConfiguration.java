@@ -15,18 +15,22 @@ import org.springframework.core.env.ConfigurableEnvironment;
 @AutoConfiguration
 @ConditionalOnCloudPlatform(CloudPlatform.KUBERNETES)
 class KubernetesConfiguration {
+    @Bean
+    DynamicConfiguration dynamicConfiguration(
+            ConfigurableEnvironment environment, LoggingSystem logging, ObjectProvider<DynamicSettings<?>> settings) {
+        return new DynamicConfiguration(environment, logging, settings.stream().toList());
+    }
+
     @Bean(destroyMethod = "close")
     @ConditionalOnProperty("spring.cloud.kubernetes.config.name")
     ConfigMapWatcher configMapWatcher(
             KubernetesApi api,
             ConfigurableEnvironment environment,
-            LoggingSystem logging,
-            ObjectProvider<DynamicSettings<?>> settings,
+            DynamicConfiguration configuration,
             @Value("${spring.cloud.kubernetes.config.name}") String name,
             @Value("${spring.cloud.kubernetes.client.namespace:${POD_NAMESPACE:default}}") String namespace,
             @Value("${diagon.kubernetes.poll-interval:10s}") Duration interval) {
-        DynamicConfiguration configuration =
-                new DynamicConfiguration(environment, logging, settings.stream().toList());
+
         ConfigMapWatcher watcher = new ConfigMapWatcher(api, environment, name, namespace, configuration::apply);
         watcher.start(interval);
         return watcher;

@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -125,6 +126,13 @@ public record Trace(Tracing tracing, @Nullable Span span, String opaqueId) {
     private static final class Failure extends RuntimeException {
         Failure(String type) {
             super(type, null, false, false);
+        }
+    }
+
+    /** Sets the headers with which another process continues this trace. */
+    public void inject(BiConsumer<String, String> headers) {
+        if (span != null) {
+            tracing.propagator.inject(span.context(), headers, (_, name, value) -> headers.accept(name, value));
         }
     }
 }

@@ -15,7 +15,6 @@ import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
-import io.micrometer.tracing.Span;
 import java.nio.charset.StandardCharsets;
 
 /**
@@ -49,12 +48,7 @@ public final class TracedCalls implements ClientInterceptor, ServerInterceptor {
             public void start(ClientCall.Listener<R> listener, Metadata headers) {
                 Trace trace = parent.call(method.getFullMethodName());
                 headers.put(OPAQUE_ID, trace.opaqueId().getBytes(StandardCharsets.UTF_8));
-                Span span = trace.span();
-                if (span != null) {
-                    trace.tracing()
-                            .propagator
-                            .inject(span.context(), headers, (_, name, value) -> headers.put(key(name), value));
-                }
+                trace.inject((name, value) -> headers.put(key(name), value));
                 super.start(
                         new SimpleForwardingClientCallListener<>(listener) {
                             @Override

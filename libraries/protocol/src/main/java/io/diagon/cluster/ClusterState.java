@@ -14,6 +14,7 @@ import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.cluster.StateChange;
 import io.diagon.protocol.cluster.StoredCode;
+import io.diagon.protocol.cluster.WatchStateRequest;
 import io.diagon.protocol.cluster.WatchStateResponse;
 import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.protocol.snapshot.SnapshotState;
@@ -199,6 +200,11 @@ public record ClusterState(
                 .filter(_ -> clusterUuid.equals(knownClusterUuid))
                 .map(update::addAllChanges)
                 .orElseGet(() -> update.setState(toMessage()));
+    }
+
+    /** Asks for a newer state than this one. */
+    public WatchStateRequest.Builder watchRequest() {
+        return WatchStateRequest.newBuilder().setTerm(term).setVersion(version).setClusterUuid(clusterUuid);
     }
 
     /** The state after the answer to a request that was made with this one; empty if there is no newer state. */

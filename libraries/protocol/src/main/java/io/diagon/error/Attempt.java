@@ -23,7 +23,7 @@ public sealed interface Attempt<T> {
     final class Abandoned extends RuntimeException {
         private static final long serialVersionUID = 1;
 
-        private Abandoned() {
+        public Abandoned() {
             super("the request must not run on an event loop", null, false, false);
         }
     }
@@ -40,15 +40,6 @@ public sealed interface Attempt<T> {
                 case SCRIPT_HOST_REQUIRED -> new Again<>(Threads.SCRIPTS);
                 default -> throw failure;
             };
-        }
-    }
-
-    /**
-     * A coordinator calls this before it blocks. Its event loops are the only threads of requests that are not virtual.
-     */
-    static void requireVirtualThread() {
-        if (!Thread.currentThread().isVirtual()) {
-            throw new Abandoned();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.diagon.error;
 
+import com.google.common.base.Throwables;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.diagon.protocol.common.Failure;
 import io.grpc.Metadata;
@@ -67,6 +68,14 @@ public final class GrpcFailures {
 
     private static String truncated(String text, int length) {
         return text.substring(0, Math.min(length, text.length()));
+    }
+
+    /** Whether gRPC has refused a message for its size. */
+    public static boolean isTooLarge(Throwable error) {
+        Metadata trailers = Status.trailersFromThrowable(error);
+        Status status = Status.fromThrowable(Throwables.getRootCause(error));
+        return status.getCode() == Status.Code.RESOURCE_EXHAUSTED
+                && (trailers == null || !trailers.containsKey(FAILURE));
     }
 
     /** The exception for a client whose call failed. */

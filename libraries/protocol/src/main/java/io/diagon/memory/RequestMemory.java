@@ -40,7 +40,12 @@ public final class RequestMemory implements MemoryAccount, AutoCloseable {
     }
 
     @Override
-    public synchronized void add(long bytes, String label) {
+    public void add(long bytes, String label) {
+        RequestScope.current().onReserve(bytes);
+        reserve(bytes, label);
+    }
+
+    private synchronized void reserve(long bytes, String label) {
         if (closed) {
             throw new SearchException(ErrorCode.TASK_CANCELLED, "request was answered already");
         }

@@ -5,7 +5,7 @@ package io.diagon.memory;
  * supervises. {@link CurrentUser#bound} carries a scope to another thread. Thread-safe.
  */
 public class RequestScope {
-    private static final RequestScope NONE = new RequestScope();
+    public static final RequestScope NONE = new RequestScope();
     private static final ScopedValue<RequestScope> CURRENT = ScopedValue.newInstance();
 
     protected RequestScope() {}
@@ -29,7 +29,7 @@ public class RequestScope {
         return Thread.ofVirtual().unstarted(work);
     }
 
-    /** Whether this process does only small work for the request. */
+    /** Whether {@link #requireWorker} would move the request. */
     public boolean isInFront() {
         return false;
     }
@@ -37,8 +37,23 @@ public class RequestScope {
     /** Precedes open-ended work. In the front of a coordinator it throws, and the request starts again in a worker. */
     public void requireWorker() {}
 
-    /** Precedes a change of documents or of the cluster. The request cannot start again afterwards. */
+    /** Precedes a change of documents, of a scroll or of the cluster. The request cannot start again afterwards. */
     public void beforeChange() {}
+
+    /** The request has reserved so much more heap. Throws like {@link #requireWorker} and {@link #checkCancelled}. */
+    public void onReserve(long bytes) {
+        checkCancelled();
+    }
+
+    /** The error that the sender gets for a failure of the work. */
+    public Throwable explain(Throwable failure) {
+        return failure;
+    }
+
+    /** Whether {@link #checkCancelled} throws. */
+    public boolean isCancelled() {
+        return false;
+    }
 
     /** Long loops call this. It throws if the supervisor has cancelled the request, and so spares the worker. */
     public void checkCancelled() {}

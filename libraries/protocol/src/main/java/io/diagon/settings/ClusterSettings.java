@@ -125,6 +125,11 @@ public final class ClusterSettings {
             HeapLimit::parse,
             "limit of the request breaker: the heap of all requests on a coordinator, and of all "
                     + "responses on a data node");
+    public static final Setting<Duration> REQUEST_TIMEOUT = ALL.dynamic(
+            "cluster.request.timeout",
+            "10m",
+            ValueType.duration("1s"),
+            "the deadline of a request from its first byte, and of each batch of an export or a reindex");
     public static final Setting<Integer> MAX_SHARDS_PER_NODE = ALL.dynamic(
             "cluster.max_shards_per_node",
             "1000",

@@ -21,6 +21,8 @@ import java.util.function.Function;
  */
 public final class ScriptThreads implements AutoCloseable {
     private static final int MAX_WAITING = 1000;
+    /** For other users, while the tasks of one user hold all threads. */
+    private static final int SPARE_THREADS = 4;
 
     private final String name;
     private final FairExecutor threads;
@@ -34,7 +36,11 @@ public final class ScriptThreads implements AutoCloseable {
         this.name = name;
         this.scripts = scripts;
         this.maxTime = maxTime;
-        threads = new FairExecutor(count, MAX_WAITING, SandboxThread.factory(name + "-"));
+        threads = new FairExecutor(
+                count,
+                MAX_WAITING,
+                new FairExecutor.Scheduling(SPARE_THREADS, false, (_, _) -> {}),
+                SandboxThread.factory(name + "-"));
     }
 
     /** The same instance that {@link #call} passes to its tasks. */
@@ -48,8 +54,10 @@ public final class ScriptThreads implements AutoCloseable {
      * @throws SearchException REJECTED_EXECUTION if too many requests wait already
      */
     public <T> T call(Function<Scripts, T> task) {
-        BooleanSupplier isOverdue = Sandbox.after(maxTime);
         RequestScope request = RequestScope.current();
+        request.requireWorker();
+        BooleanSupplier isLate = Sandbox.after(maxTime);
+        BooleanSupplier isOverdue = () -> request.isCancelled() || isLate.getAsBoolean();
         FutureTask<T> running = new FutureTask<>(() -> Sandbox.until(isOverdue, () -> {
             Sandbox.checkDeadline();
             return task.apply(scripts);

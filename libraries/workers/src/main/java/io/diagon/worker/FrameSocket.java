@@ -105,8 +105,9 @@ public final class FrameSocket implements AutoCloseable {
             return;
         }
         flush();
-        for (ByteBuffer part : frame.asReadOnlyByteBufferList()) {
-            write(part);
+        for (int at = 0; at < frame.size(); at += TRANSFER_BYTES) {
+            write(frame.substring(at, Math.min(at + TRANSFER_BYTES, frame.size()))
+                    .asReadOnlyByteBuffer());
         }
     }
 
@@ -119,8 +120,8 @@ public final class FrameSocket implements AutoCloseable {
     }
 
     private void write(ByteBuffer bytes) throws IOException {
-        for (int at = bytes.position(); at < bytes.limit(); ) {
-            at += channel.write(bytes.slice(at, Math.min(TRANSFER_BYTES, bytes.limit() - at)));
+        while (bytes.hasRemaining()) {
+            channel.write(bytes);
         }
     }
 

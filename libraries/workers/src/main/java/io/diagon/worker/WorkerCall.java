@@ -4,6 +4,7 @@ import io.diagon.memory.CurrentUser;
 import io.diagon.protocol.worker.CallHeader;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
@@ -81,7 +82,7 @@ public final class WorkerCall {
                     .setId(id)
                     .setOwner(owner)
                     .setUser(user)
-                    .setLimitNanos(limit.toNanos())
+                    .setLimitNanos(Math.min(TimeUnit.NANOSECONDS.convert(limit), Long.MAX_VALUE / 2))
                     .setElapsedNanos(elapsed)
                     .setIsInternal(isInternal)
                     .build()

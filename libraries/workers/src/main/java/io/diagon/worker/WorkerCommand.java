@@ -17,7 +17,7 @@ public record WorkerCommand(@Nullable String classPath, String mainClass, List<S
     private static final Pattern INHERITED = Pattern.compile(
             "-(D(?!com\\.sun\\.management)|ea|da|-add-|-enable-|-sun-|-patch-|Xlog:aot|XX:[+-]?(Unlock|Ignore|Tiered"
                     + "|Compile|AOTReplay|Archive|Abort|CreateCoredump|ErrorFile|ActiveProcessor|Bytecode"
-                    + "|\\w*Inline))");
+                    + "|MetaspaceSize|\\w*Inline))");
 
     List<String> words(Path socket, long heapBytes) {
         List<String> words = new ArrayList<>(List.of("nice", "-n", "10"));

@@ -26,6 +26,7 @@ public final class WorkerTask extends RequestScope {
     private final List<Usage> threads = new ArrayList<>();
     private volatile long deadlineNanos;
     private volatile boolean isDetached;
+    private volatile Runnable beforeChange = () -> {};
     private volatile @Nullable CancelReason reason;
     private long cancelNanos;
     private long cpuNanosAtCancel;
@@ -95,6 +96,21 @@ public final class WorkerTask extends RequestScope {
     }
 
     @Override
+    public boolean isCancelled() {
+        return reason != null;
+    }
+
+    @Override
+    public void beforeChange() {
+        beforeChange.run();
+    }
+
+    /** Sets the action of {@link #beforeChange}. */
+    public void onChange(Runnable action) {
+        beforeChange = action;
+    }
+
+    @Override
     public void renewDeadline() {
         deadlineNanos = System.nanoTime() + header.getLimitNanos();
     }
@@ -120,7 +136,8 @@ public final class WorkerTask extends RequestScope {
         }
     }
 
-    /** The error that the sender gets for a failure of the work. Ends the worker if its heap is full. */
+    /** Ends the worker if its heap is full. */
+    @Override
     public Throwable explain(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof OutOfMemoryError) {

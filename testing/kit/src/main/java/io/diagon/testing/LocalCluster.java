@@ -39,7 +39,7 @@ public final class LocalCluster implements AutoCloseable {
     private static final Map<String, String> SHORT_RUNS = Map.of(
             "DIAGON_MASTER_OPTS", "-Xmx192m" + QUICK_START + ASSERTIONS,
             "DIAGON_DATA_NODE_OPTS", "-Xmx256m" + QUICK_START + ASSERTIONS,
-            "DIAGON_COORDINATOR_OPTS", "-Xmx512m" + QUICK_START + ASSERTIONS);
+            "DIAGON_COORDINATOR_OPTS", "-Xmx256m" + QUICK_START + ASSERTIONS);
 
     private volatile Path checkout;
     private final Path directory;
@@ -136,7 +136,7 @@ public final class LocalCluster implements AutoCloseable {
                         "DIAGON_DATA_NODE_OPTS",
                                 "-Xmx256m -Ddiagon.native-memory.limit-bytes=" + (384 << 20)
                                         + " -Ddiagon.native-memory.process-limit-bytes=" + (921 << 20) + ASSERTIONS,
-                        "DIAGON_COORDINATOR_OPTS", "-Xmx512m" + ASSERTIONS),
+                        "DIAGON_COORDINATOR_OPTS", "-Xmx256m" + ASSERTIONS),
                 List.of("--secure", "--data-nodes", "1"));
     }
 

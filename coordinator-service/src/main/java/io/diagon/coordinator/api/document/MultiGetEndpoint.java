@@ -3,6 +3,7 @@ package io.diagon.coordinator.api.document;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.cluster.EventLoops;
 import io.diagon.coordinator.core.search.fanout.DocumentReader;
 import io.diagon.coordinator.core.search.fanout.DocumentReader.GetItem;
 import io.diagon.coordinator.core.search.fanout.DocumentReader.GetResult;
@@ -15,7 +16,6 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.Attempt;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.write.GetRequest;
@@ -173,7 +173,7 @@ final class MultiGetEndpoint implements RestEndpoint {
                 case "version_type" -> document.setVersionType(WriteValidation.parseVersionType(value.asText()));
                 case "_source" -> filter = value;
                 case "stored_fields" -> {
-                    Attempt.requireVirtualThread(); // each such document reads the lists of the URL again
+                    EventLoops.requireOtherThread(); // each such document reads the lists of the URL again
                     stored = value;
                 }
                 default -> throw value.malformed("unknown key [" + member.getKey() + "] for a document of a multi get");

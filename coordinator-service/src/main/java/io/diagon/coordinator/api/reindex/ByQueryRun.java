@@ -12,6 +12,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.common.Failure;
 import io.diagon.protocol.write.WriteResult.Outcome;
 import java.time.Duration;
@@ -212,6 +213,7 @@ final class ByQueryRun {
                 while (goesOn && left > 0 && !task.isCancelled()) {
                     // Each page has its own memory, so that a long run does not exceed the limit of one request.
                     try (RequestMemory memory = task.track(services.breaker().open())) {
+                        RequestScope.current().renewDeadline();
                         List<FoundDocument> page = pages.next(keepAlive, memory);
                         left -= page.size();
                         goesOn = !page.isEmpty() && write(source, page, task);
@@ -329,6 +331,7 @@ final class ByQueryRun {
             for (long left = end.getAsLong() - System.nanoTime();
                     left > 0 && !task.isCancelled();
                     left = end.getAsLong() - System.nanoTime()) {
+                RequestScope.current().renewDeadline();
                 TimeUnit.NANOSECONDS.sleep(Math.min(left, CANCELLATION_CHECK_NANOS));
             }
         } catch (InterruptedException interrupted) {

@@ -1,6 +1,7 @@
 package io.diagon.coordinator.api.search;
 
 import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.cluster.EventLoops;
 import io.diagon.coordinator.core.search.CrossClusterSearches;
 import io.diagon.coordinator.core.search.PointsInTime;
 import io.diagon.coordinator.core.search.SearchContexts;
@@ -16,7 +17,6 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.Attempt;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.search.SearchContext;
 import io.diagon.settings.TimeValues;
@@ -74,7 +74,7 @@ class ScrollEndpoint implements RestEndpoint {
         boolean typedKeys = request.get(SearchParameters.TYPED_KEYS, false);
         SearchResponseWriter.Style style = new SearchResponseWriter.Style(totalAsInteger, typedKeys, id);
         if (clusters.isRemote(id, Kind.SCROLL)) {
-            Attempt.requireVirtualThread();
+            EventLoops.requireOtherThread();
             return SearchResponseWriter.render(
                     clusters.nextPage(caller, id, millis, SearchOptions.DEFAULT), style, false);
         }

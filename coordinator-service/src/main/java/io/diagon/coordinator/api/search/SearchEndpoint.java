@@ -1,6 +1,7 @@
 package io.diagon.coordinator.api.search;
 
 import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.cluster.EventLoops;
 import io.diagon.coordinator.core.cluster.PendingResult;
 import io.diagon.coordinator.core.search.CrossClusterSearches;
 import io.diagon.coordinator.core.search.Searches;
@@ -18,8 +19,8 @@ import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.ShardFailureWriter;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.Attempt;
 import io.diagon.error.SearchException;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.settings.TimeValues;
 import org.jspecify.annotations.Nullable;
@@ -69,7 +70,7 @@ class SearchEndpoint implements RestEndpoint {
         SearchParameters parameters = SearchParameters.of(request);
         JsonSearch source = new JsonSearch(body, parameters);
         if (source.isRemote(clusters)) {
-            Attempt.requireVirtualThread();
+            EventLoops.requireOtherThread();
             return SearchResponseWriter.render(
                     () -> clusters.search(caller, source.toRemote()), parameters, isTemplate);
         }
@@ -86,6 +87,7 @@ class SearchEndpoint implements RestEndpoint {
             return new RestResponse.PendingResponse(searches.start(search)
                     .then(response -> SearchResponseWriter.render(response, parameters.style(""), isTemplate)));
         }
+        RequestScope.current().requireWorker(); // the size of its pages is unknown, and no page can be read twice
         long keepAlive = TimeValues.millis(scroll, "scroll");
         return new RestResponse.PendingResponse(PendingResult.blocking(() -> searches.scroll(search, keepAlive))
                 .then(page ->
@@ -109,7 +111,7 @@ class SearchEndpoint implements RestEndpoint {
     }
 
     private RestResponse countInClusters(RestRequest request, SearchParameters parameters) {
-        Attempt.requireVirtualThread();
+        EventLoops.requireOtherThread();
         Json body = request.optionalJson()
                 .with("size", Json.of(0))
                 .with("track_total_hits", Json.of(true))

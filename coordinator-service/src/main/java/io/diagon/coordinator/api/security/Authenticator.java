@@ -19,6 +19,7 @@ import io.diagon.coordinator.core.remote.RemoteClusters;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.remote.RemoteUser;
+import io.diagon.protocol.worker.ForwardedUser;
 import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -111,7 +112,7 @@ public final class Authenticator implements AutoCloseable {
             return switch (header.substring(0, Math.max(0, space)).toLowerCase(Locale.ROOT)) {
                 case "basic" -> byPassword(current, header, address);
                 case "bearer" -> byJwt(current, credentials, address);
-                case "apikey" -> CompletableFuture.completedFuture(byApiToken(current, credentials));
+                case "apikey" -> CompletableFuture.completedFuture(byApiToken(current, Passwords.sha256(credentials)));
                 case "node" -> CompletableFuture.completedFuture(bySignature(header, credentials, uri));
                 default -> throw unauthorized();
             };
@@ -293,8 +294,27 @@ public final class Authenticator implements AutoCloseable {
         }
     }
 
-    private Identity byApiToken(Logins current, String secret) {
-        String id = Passwords.sha256(secret);
+    /** The user whom the front of this worker has logged in. */
+    Identity forwarded(ForwardedUser user) {
+        Logins current = logins();
+        if (!user.hasRealm()) {
+            return byApiToken(current, user.getApiToken());
+        }
+        Identity token = user.getApiToken().isEmpty() ? null : byApiToken(current, user.getApiToken());
+        return current.get(user, () -> {
+            Identity own = Identity.of(
+                    user.getRealm(),
+                    user.getName(),
+                    user.getBackendRolesList(),
+                    user.getOwnRolesList(),
+                    user.getAttributesMap(),
+                    Set.copyOf(user.getListsList()),
+                    current.resources);
+            return token == null ? own : own.through(token);
+        });
+    }
+
+    private Identity byApiToken(Logins current, String id) {
         Resource.ApiToken token = current.resources.all(ResourceKind.API_TOKENS).get(id);
         if (token == null || token.expiresAt() <= clock.getAsLong()) {
             throw unauthorized();
@@ -302,14 +322,15 @@ public final class Authenticator implements AutoCloseable {
         return current.get(
                 "token " + id,
                 () -> Identity.of(
-                        TOKEN_REALM,
-                        token.name(),
-                        Privileges.of(
-                                token.clusterPermissions(),
-                                token.indexPermissions(),
-                                Tenants.none(current.resources.tenancy()),
-                                new UserVariables(_ -> null, _ -> false),
-                                current.resources)));
+                                TOKEN_REALM,
+                                token.name(),
+                                Privileges.of(
+                                        token.clusterPermissions(),
+                                        token.indexPermissions(),
+                                        Tenants.none(current.resources.tenancy()),
+                                        new UserVariables(_ -> null, _ -> false),
+                                        current.resources))
+                        .ofApiToken(id));
     }
 
     private CompletableFuture<Identity> cached(Logins current, Object key, Supplier<CompletableFuture<Login>> check) {

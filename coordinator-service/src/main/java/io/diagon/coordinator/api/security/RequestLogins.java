@@ -1,5 +1,6 @@
 package io.diagon.coordinator.api.security;
 
+import com.google.common.collect.Iterables;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.access.Action;
@@ -15,6 +16,8 @@ import io.diagon.coordinator.http.Peer;
 import io.diagon.coordinator.http.RestSecurity;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.worker.ForwardedUser;
+import io.diagon.protocol.worker.ResponsePart;
 import io.netty.channel.Channel;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
@@ -118,6 +121,16 @@ public final class RequestLogins implements RestSecurity {
                 .orElseGet(() -> challenge(request, peer));
     }
 
+    @Override
+    public Login forwarded(HttpRequest request, ForwardedUser user, String address) {
+        AuditLog.Request logged = new AuditLog.Request(address, request.method().name(), request.uri());
+        return new Accepted(authenticator.forwarded(user), tenantOf(request), logged, new Peer(address, null));
+    }
+
+    private static String tenantOf(HttpRequest request) {
+        return request.headers().get("securitytenant", request.headers().get("security_tenant", ""));
+    }
+
     /** This is no failed login: many clients wait for a challenge. */
     private CompletableFuture<Login> challenge(HttpRequest request, Peer peer) {
         return (BEGINS_SAML.test(request.uri()) && !request.headers().contains(CONSOLE_HEADER) && saml.isEnabled()
@@ -146,8 +159,7 @@ public final class RequestLogins implements RestSecurity {
                 new AuditLog.Request(peer.address(), request.method().name(), request.uri());
         CompletableFuture<Login> login = new CompletableFuture<>();
         long refuseAt = System.nanoTime() + FAILURE_DELAY_NANOS;
-        String tenant =
-                request.headers().get("securitytenant", request.headers().get("security_tenant", ""));
+        String tenant = tenantOf(request);
 
         String remoteUser = request.headers().get(RemoteClusters.USER_HEADER);
         var _ = authenticate
@@ -296,6 +308,12 @@ public final class RequestLogins implements RestSecurity {
         @Override
         public Peer peer() {
             return peer;
+        }
+
+        @Override
+        public void reportTo(ResponsePart.Builder head) {
+            head.addAllDenials(Iterables.transform(denials, AuditLog::shortened))
+                    .addAllTargets(matched);
         }
 
         @Override

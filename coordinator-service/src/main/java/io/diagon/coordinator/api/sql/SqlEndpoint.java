@@ -20,6 +20,7 @@ import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.RequestScope;
 import io.diagon.settings.QuerySettings;
 import io.diagon.settings.Setting;
 import io.diagon.sql.Request;
@@ -200,7 +201,9 @@ final class SqlEndpoint implements RestEndpoint {
         }
     }
 
-    private RestResponse error(Language language, SearchException failure) {
+    private RestResponse error(Language language, SearchException thrown) {
+        SearchException failure =
+                RequestScope.current().explain(thrown) instanceof SearchException cause ? cause : thrown;
         ErrorCode code = failure.code();
         stats.countFailure(language, code.status());
         String type =

@@ -13,6 +13,7 @@ import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
+import io.diagon.memory.RequestScope;
 import java.time.Duration;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -62,11 +63,21 @@ public final class TaskRunner {
             String description,
             Task.Status status,
             Function<Task, RestResponse.JsonResponse> work) {
+        RequestScope scope = RequestScope.current();
+        scope.beforeChange();
+        Function<Task, RestResponse.JsonResponse> detached = task -> {
+            scope.detach(task.cancellation()::cancel);
+            RestResponse.JsonResponse response = work.apply(task);
+            scope.checkCancelled();
+            return response;
+        };
         if (request.get(WAIT_FOR_COMPLETION, true)) {
-            return tasks.call(action, description, status, work);
+            return tasks.call(action, description, status, detached);
         }
-        Task started = tasks.start(
-                action, description, status, task -> results.store(task.id(), result(task, () -> work.apply(task))));
+        Task started = tasks.start(action, description, status, task -> {
+            ByteString result = result(task, () -> detached.apply(task));
+            RequestScope.NONE.run(() -> results.store(task.id(), result)); // also that of a cancelled task
+        });
         return RestResponse.object(json -> json.writeStringProperty("task", started.id()));
     }
 
@@ -88,7 +99,8 @@ public final class TaskRunner {
         try {
             RestResponse.Body response = work.get().body();
             return json -> response.write(json.writeName("response"));
-        } catch (RuntimeException failure) {
+        } catch (RuntimeException | Error thrown) {
+            Throwable failure = RequestScope.current().explain(thrown);
             return json -> JsonMembers.writeObject(
                     json, "error", () -> RestErrors.writeFailure(GrpcFailures.toFailure(failure), json));
         }

@@ -205,6 +205,11 @@ public enum Action {
         return permission;
     }
 
+    /** Whether the action only reads documents. */
+    public boolean isRead() {
+        return permission.startsWith("indices:data/read") || this == SQL || this == PPL;
+    }
+
     /** Whether the action shows no documents of an index and changes none. */
     boolean onlyMonitors() {
         return scope != Scope.INDEX || permission.startsWith("indices:monitor/");

@@ -165,6 +165,11 @@ public final class AuditLog implements AutoCloseable {
         writer.execute(() -> lines.accept(ResourceKind.JSON.writeValueAsString(event)));
     }
 
+    /** Writes an event of the compliance log of a worker. Blocks. */
+    public void append(String line) {
+        lines.accept(line);
+    }
+
     /** The compliance log of a request. */
     public ComplianceLog compliance(Request request, String user) {
         return new ComplianceLog(
@@ -214,7 +219,8 @@ public final class AuditLog implements AutoCloseable {
         return event;
     }
 
-    private static String shortened(String text) {
+    /** Cuts a text of a client to the length that the log takes. */
+    public static String shortened(String text) {
         return text.length() > MAX_TEXT ? text.substring(0, MAX_TEXT) + "..." : text;
     }
 

@@ -4,6 +4,7 @@ import io.diagon.coordinator.core.access.resources.Resource;
 import io.diagon.coordinator.core.access.resources.ResourceKind;
 import io.diagon.coordinator.core.access.resources.SecuritySnapshot;
 import io.diagon.coordinator.core.access.resources.UserVariables;
+import io.diagon.protocol.worker.ForwardedUser;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +19,7 @@ import java.util.stream.Stream;
  *
  * @param realm who vouches for the name: {@link #INTERNAL}, an issuer of tokens, or the like
  * @param attributes by names such as {@code attr.internal.department}
+ * @param origin lets a worker derive the same identity
  */
 public record Identity(
         String realm,
@@ -25,7 +27,8 @@ public record Identity(
         List<String> backendRoles,
         SortedSet<String> roles,
         Map<String, String> attributes,
-        Privileges privileges) {
+        Privileges privileges,
+        ForwardedUser origin) {
     public static final String INTERNAL = "internal";
 
     /** Every client while security is off, and the coordinator itself. */
@@ -33,7 +36,26 @@ public record Identity(
 
     /** An identity that has privileges of its own instead of roles. */
     public static Identity of(String realm, String name, Privileges privileges) {
-        return new Identity(realm, name, List.of(), Collections.emptySortedSet(), Map.of(), privileges);
+        return new Identity(
+                realm,
+                name,
+                List.of(),
+                Collections.emptySortedSet(),
+                Map.of(),
+                privileges,
+                ForwardedUser.getDefaultInstance());
+    }
+
+    /** The same identity, as that of the API token with this id. */
+    public Identity ofApiToken(String id) {
+        return new Identity(
+                realm,
+                name,
+                backendRoles,
+                roles,
+                attributes,
+                privileges,
+                ForwardedUser.newBuilder().setApiToken(id).build());
     }
 
     /**
@@ -64,7 +86,15 @@ public record Identity(
                 Tenants.of(principal(realm, name), name, roles, variables, resources),
                 variables,
                 resources);
-        return new Identity(realm, name, backendRoles, roles, attributes, privileges);
+        ForwardedUser origin = ForwardedUser.newBuilder()
+                .setRealm(realm)
+                .setName(name)
+                .addAllBackendRoles(backendRoles)
+                .addAllOwnRoles(ownRoles)
+                .putAllAttributes(attributes)
+                .addAllLists(lists)
+                .build();
+        return new Identity(realm, name, backendRoles, roles, attributes, privileges, origin);
     }
 
     /**
@@ -78,7 +108,8 @@ public record Identity(
                 backendRoles,
                 roles,
                 attributes,
-                privileges.within(token.privileges));
+                privileges.within(token.privileges),
+                origin.toBuilder().setApiToken(token.origin.getApiToken()).build());
     }
 
     /** Owns scrolls and points in time. Equal names in two realms are two users. */

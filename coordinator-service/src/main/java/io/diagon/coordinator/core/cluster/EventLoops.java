@@ -1,5 +1,6 @@
 package io.diagon.coordinator.core.cluster;
 
+import io.diagon.error.Attempt;
 import io.netty.channel.EventLoop;
 import io.netty.util.concurrent.FastThreadLocalThread;
 import java.util.List;
@@ -24,6 +25,13 @@ public record EventLoops(List<EventLoop> loops) {
     /** Whether an event loop runs the caller. */
     public static boolean isCurrentThread() {
         return Thread.currentThread() instanceof FastThreadLocalThread;
+    }
+
+    /** Precedes code that blocks. On an event loop it throws, and the request starts again on another thread. */
+    public static void requireOtherThread() {
+        if (isCurrentThread()) {
+            throw new Attempt.Abandoned();
+        }
     }
 
     <T> List<T> each(Function<EventLoop, T> value) {

@@ -9,6 +9,7 @@ import io.diagon.membership.LeaderClient;
 import io.diagon.membership.MasterAddresses;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
+import io.diagon.memory.RequestScope;
 import io.diagon.memory.Sender;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.CommandResponse;
@@ -93,6 +94,7 @@ public final class MasterClient implements AutoCloseable {
             if (!command.hasRestore()) { // its indices come from a repository, and there may be any number of them
                 memory.add(2L * command.getSerializedSize() + VALUE_BYTES * values(command), "<cluster_command>");
             }
+            RequestScope.current().beforeChange();
             String owner = watcher.current().featureLevel() < FeatureLevels.VERSION_1_1
                     ? ""
                     : Sender.current().owner();

@@ -3,6 +3,8 @@ package io.diagon.coordinator.core.cluster;
 import com.google.protobuf.MessageLite;
 import io.diagon.cluster.StreamedMethods;
 import io.diagon.error.GrpcFailures;
+import io.diagon.error.SearchException;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.node.NodeFetchRequest;
 import io.diagon.protocol.node.ShardSearchServiceGrpc;
 import io.diagon.tracing.Trace;
@@ -37,6 +39,8 @@ final class NodeChannel {
      * lasts that much longer than the limit.
      */
     private static final int REUSE_DIVISOR = 10;
+    /** gRPC refuses a larger response at its first bytes, and the request moves to the worker. */
+    private static final CallOptions IN_FRONT = CallOptions.DEFAULT.withMaxInboundMessageSize(1 << 20);
 
     private final Channel channel;
     /** The last used one is at the end. This is also the lock for the state of all streams. */
@@ -100,16 +104,17 @@ final class NodeChannel {
         }
     }
 
-    private static CallOptions within(@Nullable Duration limit) {
-        return limit == null
-                ? CallOptions.DEFAULT
-                : CallOptions.DEFAULT.withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS);
+    private static CallOptions within(@Nullable Duration limit, boolean isInFront) {
+        CallOptions options = isInFront ? IN_FRONT : CallOptions.DEFAULT;
+        return limit == null ? options : options.withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** One request and its response. */
     private final class Call<Q, R> implements StreamObserver<R> {
         private final MethodDescriptor<Q, R> method;
         private final Q request;
+        private final RequestScope scope = RequestScope.current();
+        private final boolean isInFront = scope.isInFront();
         private final @Nullable Duration limit;
         private final CompletableFuture<R> response = new CompletableFuture<>();
         /** Null after the response on a stream, which may then carry another call. Guarded by {@link #idle}. */
@@ -124,7 +129,7 @@ final class NodeChannel {
         }
 
         void sendUnary() {
-            ClientCall<Q, R> unary = channel.newCall(method, within(limit));
+            ClientCall<Q, R> unary = channel.newCall(method, within(limit, isInFront));
             ClientCalls.asyncUnaryCall(unary, request, this);
             synchronized (idle) {
                 carrier = unary;
@@ -153,7 +158,14 @@ final class NodeChannel {
 
         @Override
         public void onError(Throwable error) {
-            response.completeExceptionally(error);
+            try {
+                if (isInFront && GrpcFailures.isTooLarge(error)) {
+                    scope.requireWorker();
+                }
+                response.completeExceptionally(error);
+            } catch (SearchException moved) {
+                response.completeExceptionally(Status.CANCELLED.asRuntimeException());
+            }
         }
 
         @Override
@@ -164,6 +176,7 @@ final class NodeChannel {
     private final class CallStream<Q, R> extends ClientCall.Listener<R> {
         private final MethodDescriptor<Q, R> method;
         private final @Nullable Duration limit;
+        private final boolean isInFront;
         private final long openedNanos = System.nanoTime();
         private final ClientCall<Q, R> stream;
         private @Nullable Call<Q, R> current;
@@ -175,9 +188,10 @@ final class NodeChannel {
         CallStream(Call<Q, R> first) {
             method = first.method;
             limit = first.limit;
+            isInFront = first.isInFront;
             stream = channel.newCall(
                     StreamedMethods.streamOf(method),
-                    within(limit == null ? null : limit.plusMillis(limit.toMillis() / REUSE_DIVISOR)));
+                    within(limit == null ? null : limit.plusMillis(limit.toMillis() / REUSE_DIVISOR), isInFront));
             assign(first);
         }
 
@@ -190,6 +204,7 @@ final class NodeChannel {
         boolean fits(Call<?, ?> call) {
             return method.equals(call.method)
                     && Objects.equals(limit, call.limit)
+                    && isInFront == call.isInFront
                     && (limit == null
                             || TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - openedNanos)
                                     < limit.toMillis() / REUSE_DIVISOR);

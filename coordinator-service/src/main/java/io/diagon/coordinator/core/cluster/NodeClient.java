@@ -7,6 +7,7 @@ import io.diagon.cluster.FeatureGate;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.LargeMessages;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.node.NodeBulkRequest;
@@ -197,6 +198,7 @@ public final class NodeClient {
      */
     public PendingResult<Map<Node, Outcome<NodeBulkResponse>>> bulk(
             Map<Node, NodeBulkRequest> requests, Duration answerTime) {
+        RequestScope.current().beforeChange();
         var method = ShardWriteServiceGrpc.getBulkMethod();
         return startAll(
                 requests,

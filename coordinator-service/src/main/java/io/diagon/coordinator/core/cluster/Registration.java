@@ -9,7 +9,6 @@ import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import java.time.Duration;
 import java.util.Map;
-import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,11 +23,12 @@ public final class Registration implements AutoCloseable {
 
     private final MasterClient master;
     private final Duration interval;
-    private final String id = UUID.randomUUID().toString();
+    private final String id;
     private volatile @Nullable Membership membership;
 
     /** @param interval between heartbeats */
-    public Registration(MasterClient master, Duration interval) {
+    public Registration(String id, MasterClient master, Duration interval) {
+        this.id = id;
         this.master = master;
         this.interval = interval;
     }

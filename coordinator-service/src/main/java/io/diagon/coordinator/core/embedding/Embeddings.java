@@ -7,6 +7,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.ingest.processors.TextEmbedder;
 import io.diagon.memory.FairExecutor;
+import io.diagon.memory.RequestScope;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -87,6 +88,7 @@ public final class Embeddings implements TextEmbedder, AutoCloseable {
      * @param beforeBlocking runs if the embedding is not cached
      */
     public float[] ofQuery(String model, String text, Runnable beforeBlocking) {
+        RequestScope.current().requireWorker();
         QueryKey key = new QueryKey(model, text);
         float[] embedding = cache.getIfPresent(key);
         if (embedding == null) {
@@ -116,6 +118,7 @@ public final class Embeddings implements TextEmbedder, AutoCloseable {
      * take turns.
      */
     public List<float[]> ofChunks(String model, List<String> texts) {
+        RequestScope.current().requireWorker();
         EmbeddingSettings.Model settings = models.settings(model);
         FairExecutor threads = settings.url() == null ? localThreads : remoteThreads;
         List<float[]> embeddings = new ArrayList<>(texts.size());

@@ -11,6 +11,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.RemoteNames;
 import io.diagon.memory.CurrentUser;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.remote.RemoteRequest;
 import io.diagon.protocol.remote.RemoteResponse;
@@ -113,6 +114,7 @@ public final class RemoteClusters implements AutoCloseable {
 
     /** Runs the calls at the same time, and waits for all. Throws the exception that happens first. */
     public <T, R> List<R> inParallel(List<T> inputs, Function<T, R> call, Runnable onFailure) {
+        RequestScope.current().requireWorker();
         AtomicReference<RuntimeException> first = new AtomicReference<>();
         List<Future<Optional<R>>> running = new ArrayList<>();
         for (T input : inputs) {
@@ -144,6 +146,7 @@ public final class RemoteClusters implements AutoCloseable {
      */
     public RemoteResponse call(
             String path, RemoteRequest request, Caller caller, Cancellation cancellation, boolean maySkip) {
+        RequestScope.current().requireWorker();
         String name = request.getCluster();
         RemoteClusterSettings cluster =
                 RemoteClusterSettings.of(name, state.get().settings());

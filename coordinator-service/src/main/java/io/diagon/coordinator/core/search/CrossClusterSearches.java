@@ -24,6 +24,7 @@ import io.diagon.coordinator.core.search.phase.SearchPhases;
 import io.diagon.coordinator.core.tasks.SearchTasks;
 import io.diagon.coordinator.core.tasks.Task;
 import io.diagon.error.SearchException;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.StoredCode;
 import io.diagon.protocol.remote.RemoteRequest;
@@ -221,6 +222,7 @@ public final class CrossClusterSearches {
     /** Fails if a cluster of the first page is unavailable. The client can then ask for the page again. */
     public SearchResponse nextPage(
             Caller caller, String scrollId, @Nullable Long keepAliveMillis, SearchOptions options) {
+        RequestScope.current().beforeChange();
         long keepAlive = Objects.requireNonNullElse(
                 keepAliveMillis,
                 ClusterSettings.DEFAULT_KEEP_ALIVE

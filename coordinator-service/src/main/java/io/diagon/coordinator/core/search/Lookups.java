@@ -3,6 +3,7 @@ package io.diagon.coordinator.core.search;
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.cluster.EventLoops;
 import io.diagon.coordinator.core.index.IndexResolver;
 import io.diagon.coordinator.core.search.fanout.DocumentReader;
 import io.diagon.coordinator.core.search.model.Caller;
@@ -12,7 +13,6 @@ import io.diagon.coordinator.core.search.model.SearchOptions;
 import io.diagon.dsl.IndexedDocuments;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.search.SearchBodyParser;
-import io.diagon.error.Attempt;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.write.GetRequest;
@@ -51,7 +51,7 @@ record Lookups(
     }
 
     private GetResponse.Document get(Reference wanted) {
-        Attempt.requireVirtualThread();
+        EventLoops.requireOtherThread();
         GetRequest.Document.Builder document =
                 GetRequest.Document.newBuilder().setId(wanted.id()).setSource(true);
         if (wanted.version() != null) {
@@ -67,7 +67,7 @@ record Lookups(
 
     @Override
     public List<ByteString> search(String indices, Json query) {
-        Attempt.requireVirtualThread();
+        EventLoops.requireOtherThread();
         int depth = DEPTH.orElse(0) + 1;
         if (depth > MAX_DEPTH) {
             throw query.invalid("lookups are nested deeper than [" + MAX_DEPTH + "] levels");

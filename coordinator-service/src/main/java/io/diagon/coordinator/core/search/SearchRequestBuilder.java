@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.cluster.Cancellation;
+import io.diagon.coordinator.core.cluster.EventLoops;
 import io.diagon.coordinator.core.embedding.Embeddings;
 import io.diagon.coordinator.core.index.IndexResolver;
 import io.diagon.coordinator.core.index.ResolvedIndex;
@@ -22,7 +23,6 @@ import io.diagon.dsl.VectorContext;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.query.QueryParser;
 import io.diagon.dsl.search.SearchBodyParser;
-import io.diagon.error.Attempt;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.RemoteNames;
@@ -149,7 +149,7 @@ final class SearchRequestBuilder {
         return new VectorContext() {
             @Override
             public float[] embed(String model, String text) {
-                return embeddings.ofQuery(model, text, Attempt::requireVirtualThread);
+                return embeddings.ofQuery(model, text, EventLoops::requireOtherThread);
             }
 
             @Override

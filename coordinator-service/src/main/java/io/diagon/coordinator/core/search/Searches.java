@@ -17,8 +17,10 @@ import io.diagon.coordinator.core.search.phase.SearchPhases;
 import io.diagon.coordinator.core.tasks.SearchTasks;
 import io.diagon.coordinator.core.tasks.Task;
 import io.diagon.dsl.IndexedDocuments;
+import io.diagon.dsl.reduce.pipeline.PipelineReducer;
 import io.diagon.dsl.search.SearchBodyParser;
 import io.diagon.memory.RequestMemory;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.SearchBody;
@@ -41,6 +43,8 @@ import org.jspecify.annotations.Nullable;
  * <p>{@link #prepare} and {@link #start} may run on an event loop. All other methods block.
  */
 public final class Searches {
+    private static final int MAX_HITS_IN_FRONT = 500;
+
     private final Supplier<ClusterState> state;
     private final SearchRequestBuilder requests;
     private final SearchPhases phases;
@@ -91,7 +95,15 @@ public final class Searches {
      *     an embedding
      */
     public SearchRequest prepare(Caller caller, String indices, SearchSource source, SearchOptions options) {
-        return requests.build(caller, indices, source, options);
+        SearchRequest search = requests.build(caller, indices, source, options);
+        SearchBody body = search.body();
+        // Such a search would mostly move to the worker after its shards have answered.
+        if (RequestScope.current().isInFront()
+                && (body.getShard().getSize() > MAX_HITS_IN_FRONT
+                        || PipelineReducer.hasScripts(body.getAggregationsList()))) {
+            RequestScope.current().requireWorker();
+        }
+        return search;
     }
 
     /** Starts a search, on a point in time if its body names one, and returns without waiting. */
@@ -170,6 +182,7 @@ public final class Searches {
     public PendingResult<SearchResponse> nextPage(
             Caller caller, String scrollId, @Nullable Long keepAliveMillis, SearchOptions options) {
         SearchContext context = contexts.decode(scrollId, Kind.SCROLL);
+        RequestScope.current().beforeChange();
         SearchRequest page = new SearchRequest(caller, List.of(), context.getBody(), options);
         return scrolls.next(
                 page.withCancellation(tasks.registerScroll(scrollId, caller.memory(), caller.parent())

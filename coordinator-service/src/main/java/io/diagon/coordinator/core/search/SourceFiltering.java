@@ -6,6 +6,7 @@ import io.diagon.dsl.json.DocumentJson;
 import io.diagon.error.Attempt;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.common.SourceFilter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -72,8 +73,11 @@ public final class SourceFiltering {
 
         void spend(long steps) {
             spent += Math.max(1, steps);
-            if (spent > limitOnEventLoop && EventLoops.isCurrentThread()) {
-                Attempt.requireVirtualThread();
+            if (spent > limitOnEventLoop) {
+                if (RequestScope.current().isInFront()) {
+                    RequestScope.current().requireWorker();
+                }
+                EventLoops.requireOtherThread();
             }
             if (spent > limit) {
                 throw SearchException.invalid("the patterns of [_source] are too many or too long for the document");

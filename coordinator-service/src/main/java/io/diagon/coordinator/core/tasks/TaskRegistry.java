@@ -7,6 +7,7 @@ import io.diagon.memory.CurrentUser;
 import io.diagon.memory.FairShare;
 import io.diagon.memory.Ledger;
 import io.diagon.memory.RequestMemory;
+import io.diagon.memory.RequestScope;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -100,15 +101,17 @@ public final class TaskRegistry {
                             + FairShare.describeShare(user));
         }
         Task task = register(action, () -> description, status, null);
-        Thread.ofVirtual().name("task-" + task.id()).start(CurrentUser.bound(() -> {
-            try {
-                run(task, work);
-            } catch (RuntimeException failure) {
-                LOG.error("task failed [{}] [{}]", task.id(), action, failure);
-            } finally {
-                background.release(user, 1);
-            }
-        }));
+        RequestScope.current()
+                .newThread(CurrentUser.bound(() -> {
+                    try {
+                        run(task, work);
+                    } catch (RuntimeException failure) {
+                        LOG.error("task failed [{}] [{}]", task.id(), action, failure);
+                    } finally {
+                        background.release(user, 1);
+                    }
+                }))
+                .start();
         return task;
     }
 

@@ -23,6 +23,7 @@ import io.diagon.ingest.IngestPipelines;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.common.Failure;
 import io.diagon.protocol.node.RefreshPolicy;
@@ -284,6 +285,7 @@ public final class BulkExecutor {
     private static boolean needsOnlyPrimary(ClusterState state, BulkItem item, BulkOptions options) {
         ComplianceLog log = options.access().compliance();
         return item.pipeline() == null
+                && !item.operation().getUpdate().getReturnSource()
                 && !log.watchesWrites()
                 && !log.watchesReads()
                 && WriteTarget.find(state, item.index(), false)
@@ -316,6 +318,7 @@ public final class BulkExecutor {
                 && !new IndexPipelines(watcher.current())
                         .of(options.access().inTenant(item.index()))
                         .equals(IndexPipelines.Names.NONE)) {
+            RequestScope.current().requireWorker();
             return updates.update(
                     authorized(List.of(item), options).getFirst(),
                     options,

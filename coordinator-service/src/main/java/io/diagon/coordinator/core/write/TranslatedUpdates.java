@@ -9,6 +9,7 @@ import io.diagon.coordinator.core.write.BulkExecutor.BulkOptions;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.FieldTypes;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
@@ -42,6 +43,14 @@ final class TranslatedUpdates {
     /** Executes the operations in their order, because several may be on the same document. */
     List<BulkItemResponse> execute(List<BulkItem> items, BulkOptions options) {
         Map<String, Boolean> indices = new HashMap<>(); // whether they have such a field
+        RequestScope scope = RequestScope.current();
+        if (scope.isInFront()
+                && items.stream()
+                        .anyMatch(item -> item.rejection() == null
+                                && (item.operation().getUpdate().getReturnSource()
+                                        || indices.computeIfAbsent(item.index(), this::needsCoordinator)))) {
+            scope.requireWorker();
+        }
         List<BulkItemResponse> responses = new ArrayList<>(items.size());
         int executed = 0;
         for (int i = 0; i < items.size(); i++) {

@@ -28,7 +28,8 @@ class ResourceEndpointTest {
                 .setFeatureLevel(FeatureLevels.OLDEST)
                 .build());
         var watcher = new ClusterStateWatcher((_, _) -> Optional.of(state), Duration.ofSeconds(1), false);
-        var calls = new RestCalls(new ResourceEndpoint(new SecurityStore(new SecuritySource(null), watcher, null)));
+        var calls =
+                new RestCalls(new ResourceEndpoint(new SecurityStore(new SecuritySource(_ -> null), watcher, null)));
         String config = """
             {"dynamic": {"authc": {"old": {"http_authenticator": {"type": "basic"}},
               "new": {"http_authenticator": %s, "authentication_backend": {"type": "noop"}}}}}""";

@@ -44,7 +44,7 @@ class RegistrationTest {
             MasterAddresses.of(List.of("127.0.0.1:1")),
             node -> InProcessChannelBuilder.forName(address).build(),
             watcher);
-    private final Registration registration = new Registration(client, Duration.ofMillis(5));
+    private final Registration registration = new Registration("id", client, Duration.ofMillis(5));
     private Server server;
 
     private static final class Master extends MasterServiceGrpc.MasterServiceImplBase {

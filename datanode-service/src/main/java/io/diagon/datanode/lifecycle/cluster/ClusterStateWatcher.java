@@ -85,10 +85,7 @@ public final class ClusterStateWatcher implements AutoCloseable {
             if (!state.isStored()) { // writes wait for it, also while no master answers
                 store.accept(known);
             }
-            WatchStateRequest request = WatchStateRequest.newBuilder()
-                    .setTerm(known.term())
-                    .setVersion(known.version())
-                    .setClusterUuid(known.clusterUuid())
+            WatchStateRequest request = known.watchRequest()
                     .setPosition(membership.position(known))
                     .setWaitMillis(POLL.toMillis())
                     .build();

@@ -46,6 +46,15 @@ public final class SecuritySnapshot {
         }
     }
 
+    /** The reverse of the constructor. */
+    public SecurityState toMessage() {
+        return SecurityState.newBuilder()
+                .setVersion(version)
+                .addAllResources(stored)
+                .setSecret(secret)
+                .build();
+    }
+
     /** 0: no master has answered yet, or the cluster has no administrator yet. */
     public long version() {
         return version;

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,14 +22,23 @@ public final class SecuritySource implements ClusterStateWatcher.Source, AutoClo
     /** Time for the response, in addition to the time that the master may hold the poll. */
     private static final Duration RESPONSE_TIME = Duration.ofSeconds(5);
 
-    private final LeaderClient masters;
+    private final Function<WatchStateRequest, WatchStateResponse> poll;
+    private final Runnable disconnect;
     private final AtomicBoolean hasFailed = new AtomicBoolean();
     private volatile SecuritySnapshot current = new SecuritySnapshot(SecurityState.getDefaultInstance());
     private volatile SecuritySnapshot rules = current;
     private String clusterUuid = "";
 
     public SecuritySource(LeaderClient masters) {
-        this.masters = masters;
+        this.poll = request -> masters.call(
+                RESPONSE_TIME.plusMillis(request.getWaitMillis()), Duration.ZERO, stub -> stub.watchState(request));
+        this.disconnect = masters::close;
+    }
+
+    /** For a worker, which polls its front. */
+    public SecuritySource(Function<WatchStateRequest, WatchStateResponse> front) {
+        this.poll = front;
+        this.disconnect = () -> {};
     }
 
     /** At least as new as the cluster state. */
@@ -43,16 +53,13 @@ public final class SecuritySource implements ClusterStateWatcher.Source, AutoClo
 
     @Override
     public Optional<ClusterState> fetch(ClusterState known, Duration wait) throws IOException {
-        WatchStateRequest request = WatchStateRequest.newBuilder()
-                .setTerm(known.term())
-                .setVersion(known.version())
-                .setClusterUuid(known.clusterUuid())
+        WatchStateRequest request = known.watchRequest()
                 .setWaitMillis(wait.toMillis())
                 .setSecurityVersion(current.version())
                 .build();
         WatchStateResponse response;
         try {
-            response = masters.call(wait.plus(RESPONSE_TIME), Duration.ZERO, stub -> stub.watchState(request));
+            response = poll.apply(request);
         } catch (SearchException failure) {
             if (!hasFailed.getAndSet(true)) {
                 LOG.warn("no master responds: {}", failure.getMessage());
@@ -81,6 +88,6 @@ public final class SecuritySource implements ClusterStateWatcher.Source, AutoClo
 
     @Override
     public void close() {
-        masters.close();
+        disconnect.run();
     }
 }

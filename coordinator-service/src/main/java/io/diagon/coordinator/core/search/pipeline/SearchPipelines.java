@@ -4,13 +4,13 @@ import static io.diagon.error.SearchException.invalid;
 
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
+import io.diagon.coordinator.core.cluster.EventLoops;
 import io.diagon.coordinator.core.index.ResolvedIndex;
 import io.diagon.coordinator.core.search.PipelineRunner;
 import io.diagon.coordinator.core.search.model.PipelineChoice;
 import io.diagon.coordinator.core.search.model.SearchSteps;
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.Attempt;
 import io.diagon.error.SearchException;
 import io.diagon.ingest.pipeline.ProcessorOptions;
 import io.diagon.memory.MemoryAccount;
@@ -78,7 +78,7 @@ public final class SearchPipelines implements PipelineRunner {
             }
             return SearchSteps.NONE;
         }
-        Attempt.requireVirtualThread();
+        EventLoops.requireOtherThread();
         SearchSteps steps = start(definition, new PipelineSearch(body, context, new HashMap<>()), choice.verboseBody());
         return choice.changesHits() ? steps : SearchSteps.NONE;
     }

@@ -1,0 +1,93 @@
+package io.diagon.coordinator.config;
+
+import io.diagon.coordinator.core.access.AuditLog;
+import io.diagon.coordinator.core.access.resources.SecuritySource;
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.cluster.Registration;
+import io.diagon.coordinator.core.worker.FrontClient;
+import io.diagon.coordinator.core.worker.FrontService;
+import io.diagon.coordinator.http.WorkerRequests;
+import io.diagon.kubernetes.DynamicConfiguration;
+import io.diagon.memory.Ledger;
+import io.diagon.worker.Supervisor;
+import io.diagon.worker.WorkerCommand;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.DependsOn;
+import org.springframework.context.annotation.Profile;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.EnumerablePropertySource;
+import org.springframework.util.unit.DataSize;
+
+/** The supervisor of this coordinator's workers. */
+@Configuration(proxyBeanMethods = false)
+@Profile(FrontClient.IN_FRONT)
+@ConditionalOnBooleanProperty(name = "diagon.worker.enabled", matchIfMissing = true)
+class FrontConfiguration {
+    static final String NODE_ID = "diagon.worker.node-id";
+    /** An idle worker needs a third of this. */
+    private static final long MIN_HEAP_BYTES = 128 << 20;
+
+    @Bean
+    Supervisor supervisor(@Value("${diagon.worker.heap:0}") DataSize configured, Ledger ledger) {
+        long heap = Math.max(
+                MIN_HEAP_BYTES,
+                configured.toBytes() > 0
+                        ? configured.toBytes()
+                        : 2 * Runtime.getRuntime().maxMemory());
+        WorkerCommand command = new WorkerCommand(null, WorkerApplication.class.getName(), List.of());
+        return new Supervisor("requests", command, heap, Math.max(MIN_HEAP_BYTES, heap / 4), ledger);
+    }
+
+    @Bean
+    WorkerRequests workerRequests(Supervisor supervisor, ClusterStateWatcher watcher) {
+        return new WorkerRequests(supervisor, watcher::current);
+    }
+
+    @Bean
+    Closeable frontService(
+            Supervisor supervisor,
+            ConfigurableEnvironment environment,
+            Registration registration,
+            @Nullable DynamicConfiguration dynamic,
+            ClusterStateWatcher watcher,
+            @Nullable SecuritySource security,
+            @Nullable AuditLog audit)
+            throws IOException {
+        Map<String, String> properties = new HashMap<>();
+        environment.getPropertySources().stream()
+                .filter(source -> !source.getName().startsWith("system")) // a worker inherits these
+                .flatMap(source -> source instanceof EnumerablePropertySource<?> listed
+                        ? Stream.of(listed.getPropertyNames())
+                        : Stream.empty())
+                .filter(name -> !name.matches("spring\\.(config|main|profiles|application\\.pid).*|logging\\.file.*"))
+                .forEach(name -> properties.put(name, environment.resolvePlaceholders("${" + name + "}")));
+        properties.put(NODE_ID, registration.id());
+        return new FrontService(properties, dynamic == null ? Map::of : dynamic::values, watcher, security, audit)
+                .listen(supervisor.directory());
+    }
+
+    /** The coordinator is not ready before its first worker, so no first query waits. */
+    @Bean
+    @DependsOn("frontService")
+    @ConditionalOnBooleanProperty(name = "diagon.worker.keep-ready", matchIfMissing = true)
+    BooleanSupplier hasWorkerStarted(Supervisor supervisor) {
+        supervisor.keepReady();
+        AtomicBoolean hasStarted = new AtomicBoolean();
+        return () -> {
+            hasStarted.compareAndSet(false, !supervisor.workers().isEmpty());
+            return hasStarted.get();
+        };
+    }
+}

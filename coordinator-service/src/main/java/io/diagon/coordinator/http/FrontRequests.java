@@ -1,0 +1,155 @@
+package io.diagon.coordinator.http;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.memory.CurrentUser;
+import io.diagon.protocol.cluster.WatchStateRequest;
+import io.diagon.protocol.worker.ForwardedRequest;
+import io.diagon.protocol.worker.ResponsePart;
+import io.diagon.worker.FrameSocket;
+import io.diagon.worker.Worker;
+import io.diagon.worker.WorkerTask;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.handler.codec.http.DefaultHttpRequest;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpMethod;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpUtil;
+import io.netty.handler.codec.http.HttpVersion;
+import io.netty.util.concurrent.Future;
+import io.netty.util.concurrent.ImmediateEventExecutor;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** The worker answers the requests that {@link WorkerRequests} passes to it. Thread-safe. */
+final class FrontRequests implements Worker.Handler {
+    private static final Duration STATE_TIME = Duration.ofSeconds(30);
+    /** The front frames the response anew. */
+    private static final Set<String> FRAMING = Set.of("content-length", "transfer-encoding", "connection");
+
+    private final RestDispatcher dispatcher;
+    private final RestSecurity security;
+    private final RequestBodies bodies;
+    private final ClusterStateWatcher watcher;
+
+    FrontRequests(RestDispatcher dispatcher, RestSecurity security, RequestBodies bodies, ClusterStateWatcher watcher) {
+        this.dispatcher = dispatcher;
+        this.security = security;
+        this.bodies = bodies;
+        this.watcher = watcher;
+    }
+
+    @Override
+    public void handle(WorkerTask task, FrameSocket socket) throws IOException {
+        ForwardedRequest forwarded = ForwardedRequest.parseFrom(socket.receive(WorkerRequests.MAX_PART_BYTES));
+        HttpRequest request = new DefaultHttpRequest(
+                HttpVersion.HTTP_1_1, HttpMethod.valueOf(forwarded.getMethod()), forwarded.getUri());
+        forwarded.getHeadersMap().forEach(request.headers()::set);
+        try (RequestBodies.Body body = bodies.open(CurrentUser.name())) {
+            task.onCancel(body.memory()::abandon);
+            body.checkLength(HttpUtil.getContentLength(request, -1L));
+            ByteString part;
+            do {
+                part = socket.receive(WorkerRequests.MAX_PART_BYTES);
+                body.add(Unpooled.wrappedBuffer(part.asReadOnlyByteBuffer()));
+            } while (!part.isEmpty());
+            if (forwarded.getOnlyDecodes()) {
+                BodyDecoder.of(request, RequestUri.parse(request.uri()).query(), body, null)
+                        .decode(body);
+                socket.send(body.content());
+                return;
+            }
+            await(forwarded.getState());
+            RestSecurity.Login login = security.forwarded(request, forwarded.getUser(), forwarded.getAddress());
+            Response response = new Response(socket, login);
+            task.onChange(response::announceChange);
+            dispatcher.dispatch(
+                    request, login, body, null, new HttpResponseStream(response, request, true), task, null);
+            if (!response.isComplete) {
+                throw new SearchException(ErrorCode.TASK_CANCELLED, "the response is incomplete");
+            }
+        }
+    }
+
+    private void await(WatchStateRequest ofFront) {
+        Predicate<ClusterState> isReached = state -> state.reaches(ofFront.getTerm(), ofFront.getVersion());
+        if (!isReached.test(watcher.current()) && !watcher.await(isReached, STATE_TIME)) {
+            throw new SearchException(ErrorCode.WORKER_UNAVAILABLE, "the worker lacks the cluster state of its front");
+        }
+    }
+
+    /** Its writes block, and throw {@link UncheckedIOException} if the front has closed the socket. */
+    private final class Response implements ResponseChannel {
+        private final FrameSocket socket;
+        private final RestSecurity.Login login;
+        private final ResponsePart.Builder next = ResponsePart.newBuilder();
+        private boolean hasSent;
+        private boolean isComplete;
+
+        Response(FrameSocket socket, RestSecurity.Login login) {
+            this.socket = socket;
+            this.login = login;
+        }
+
+        synchronized void announceChange() {
+            if (!hasSent) {
+                send(ResponsePart.newBuilder().setAnnouncesChange(true));
+            }
+        }
+
+        private synchronized void send(ResponsePart.Builder part) {
+            hasSent = true;
+            try {
+                socket.send(part.build().toByteString());
+            } catch (IOException lost) {
+                throw new UncheckedIOException(lost);
+            }
+        }
+
+        @Override
+        public ByteBuf newBuffer(int bytes) {
+            return Unpooled.wrappedBuffer(new byte[bytes]).clear();
+        }
+
+        @Override
+        public Future<?> write(HttpObject part) {
+            if (part instanceof HttpResponse head) {
+                login.reportTo(next.setStatus(head.status().code()));
+                FRAMING.forEach(head.headers()::remove);
+                head.headers().forEach(header -> next.putHeaders(header.getKey(), header.getValue()));
+            }
+            if (part instanceof HttpContent content) {
+                send(next.setContent(UnsafeByteOperations.unsafeWrap(
+                                content.content().nioBuffer()))
+                        .setIsMemoryShort(isMemoryShort()));
+                next.clear();
+            }
+            return ImmediateEventExecutor.INSTANCE.newSucceededFuture(true);
+        }
+
+        @Override
+        public void finish(HttpObject last, boolean keepAlive) {
+            next.setIsLast(true);
+            var _ = write(last);
+            isComplete = true;
+        }
+
+        @Override
+        public void close() {}
+
+        @Override
+        public boolean isMemoryShort() {
+            return bodies.isMemoryShort();
+        }
+    }
+}

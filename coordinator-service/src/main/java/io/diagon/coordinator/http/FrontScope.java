@@ -1,0 +1,121 @@
+package io.diagon.coordinator.http;
+
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.memory.RequestMemory;
+import io.diagon.memory.RequestScope;
+import io.diagon.worker.CancelReason;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+
+/**
+ * A request in the process that has its connection. A request that proves large is cancelled and starts again in the
+ * worker. A handler may catch the exception that says so, so the state of this scope decides. Thread-safe.
+ */
+final class FrontScope extends RequestScope {
+    /** The reservations of a small request. */
+    private static final long MAX_BYTES = 8 << 20;
+
+    private enum State {
+        /** The coordinator has no worker, or the request has no route yet. */
+        UNLIMITED,
+        MAY_MOVE,
+        MOVES,
+        STAYS
+    }
+
+    private final long startNanos;
+    private final RequestMemory memory;
+    private final AtomicReference<State> state = new AtomicReference<>(State.UNLIMITED);
+    private final AtomicLong reserved = new AtomicLong();
+    private volatile long renewedNanos;
+    private volatile boolean isLate;
+
+    /** @param startNanos when the head of the request arrived */
+    FrontScope(long startNanos, RequestMemory request) {
+        this.startNanos = startNanos;
+        this.renewedNanos = startNanos;
+        this.memory = request.part();
+    }
+
+    long startNanos() {
+        return startNanos;
+    }
+
+    /** Of the work in this process. The body outlives it. */
+    RequestMemory memory() {
+        return memory;
+    }
+
+    void limitToSmallWork(boolean mayMove) {
+        state.set(mayMove ? State.MAY_MOVE : State.STAYS);
+    }
+
+    @Override
+    public boolean isInFront() {
+        return state.get() == State.MAY_MOVE || state.get() == State.MOVES;
+    }
+
+    @Override
+    public void requireWorker() {
+        if (state.compareAndSet(State.MAY_MOVE, State.MOVES)) {
+            Thread.startVirtualThread(memory::abandon); // the caller may hold locks
+        }
+        checkCancelled();
+        if (state.get() == State.STAYS) {
+            throw new SearchException(
+                    ErrorCode.REJECTED_EXECUTION, "the request has begun, and cannot move to a worker");
+        }
+    }
+
+    @Override
+    public void beforeChange() {
+        state.compareAndSet(State.MAY_MOVE, State.STAYS);
+        checkCancelled();
+    }
+
+    /** Decides for good whether the worker answers. */
+    boolean moves() {
+        return !state.compareAndSet(State.MAY_MOVE, State.STAYS) && state.get() == State.MOVES;
+    }
+
+    @Override
+    public void onReserve(long bytes) {
+        if (isInFront() && reserved.addAndGet(bytes) > MAX_BYTES) {
+            requireWorker();
+        }
+    }
+
+    @Override
+    public void checkCancelled() {
+        if (state.get() == State.MOVES) {
+            throw new SearchException(ErrorCode.TASK_CANCELLED, "the request starts again in a worker");
+        }
+    }
+
+    @Override
+    public boolean isCancelled() {
+        return state.get() == State.MOVES;
+    }
+
+    @Override
+    public Throwable explain(Throwable failure) {
+        return isLate && failure instanceof SearchException known && known.code() == ErrorCode.TASK_CANCELLED
+                ? CancelReason.DEADLINE.toException()
+                : failure;
+    }
+
+    @Override
+    public void renewDeadline() {
+        renewedNanos = System.nanoTime();
+    }
+
+    /** Cancels the searches of a late request. A wait for shards or for a snapshot has a timeout of its own. */
+    void checkDeadline(long nowNanos, Duration limit) {
+        if (limit.minusNanos(nowNanos - renewedNanos).isNegative()) {
+            isLate = true;
+            memory.abandon();
+        }
+    }
+}

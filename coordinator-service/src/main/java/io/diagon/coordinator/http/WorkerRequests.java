@@ -1,0 +1,139 @@
+package io.diagon.coordinator.http;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.core.access.Access;
+import io.diagon.protocol.worker.ForwardedRequest;
+import io.diagon.protocol.worker.ResponsePart;
+import io.diagon.settings.ClusterSettings;
+import io.diagon.worker.CancelReason;
+import io.diagon.worker.FrameSocket;
+import io.diagon.worker.Supervisor;
+import io.diagon.worker.WorkerCall;
+import io.netty.handler.codec.http.HttpRequest;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.Locale;
+import java.util.Set;
+import java.util.function.IntConsumer;
+import java.util.function.Supplier;
+
+/** The front passes requests to its worker, undecoded and with their user, and relays the responses. Thread-safe. */
+public final class WorkerRequests {
+    /** A part has 256 KiB of content. The first one also names the indices for the audit log. */
+    static final int MAX_PART_BYTES = 8 << 20;
+
+    private static final Set<String> CREDENTIALS = Set.of("authorization", "proxy-authorization", "cookie");
+
+    private final Supervisor supervisor;
+    private final Supplier<ClusterState> state;
+    private volatile boolean isMemoryShort;
+
+    public WorkerRequests(Supervisor supervisor, Supplier<ClusterState> state) {
+        this.supervisor = supervisor;
+        this.state = state;
+    }
+
+    /**
+     * An authorized request.
+     *
+     * @param content the beginning of the body, as the client has sent it
+     */
+    record Request(
+            HttpRequest head, ByteString content, RequestBodies.Body body, Access access, Peer peer, long startNanos) {}
+
+    /** As the last response of a worker has reported it. */
+    boolean isMemoryShort() {
+        return isMemoryShort;
+    }
+
+    /** Returns the body as JSON. Blocks. */
+    ByteString decode(Request request) {
+        return supervisor.call(newCall(request), socket -> {
+            send(request, true, socket);
+            return socket.receive(Placement.MAX_BODY_BYTES);
+        });
+    }
+
+    /**
+     * Writes the whole response but does not finish it. Blocks.
+     *
+     * @param isRead whether the request may run twice, unless the worker announces a change
+     * @param onStatus runs before the client gets anything
+     * @throws UncheckedIOException if the client does not take the response
+     */
+    void relay(Request request, boolean isRead, HttpResponseStream out, IntConsumer onStatus) {
+        WorkerCall call = newCall(request);
+        var _ = supervisor.call(call, socket -> {
+            if (request.body.rest() != null) {
+                call.forbidRepeat();
+            }
+            send(request, false, socket);
+            if (!isRead) {
+                call.forbidRepeat();
+            }
+            ResponsePart part;
+            do {
+                CodedInputStream frame = socket.receive(MAX_PART_BYTES).newCodedInput();
+                frame.enableAliasing(true);
+                part = ResponsePart.parseFrom(frame);
+                call.forbidRepeat();
+                if (!part.getAnnouncesChange()) {
+                    relay(part, request.access, out, onStatus);
+                }
+            } while (!part.getIsLast());
+            return part;
+        });
+    }
+
+    private void relay(ResponsePart part, Access access, HttpResponseStream out, IntConsumer onStatus) {
+        isMemoryShort = part.getIsMemoryShort();
+        if (part.getStatus() != 0) {
+            part.getDenialsList().forEach(access.denials());
+            part.getTargetsList().forEach(access.targets());
+            part.getHeadersMap().forEach(out::header);
+            out.status(part.getStatus());
+            onStatus.accept(part.getStatus());
+        }
+        try {
+            out.relay(part.getContent(), part.getIsLast());
+        } catch (IOException lost) {
+            throw new UncheckedIOException(lost);
+        }
+    }
+
+    private WorkerCall newCall(Request request) {
+        Duration limit = ClusterSettings.REQUEST_TIMEOUT.in(state.get().settings());
+        WorkerCall call = new WorkerCall(request.access.user().principal(), request.startNanos, limit);
+        request.body.memory().onAbandon(() -> call.cancel(CancelReason.DISCONNECT));
+        return call;
+    }
+
+    private void send(Request request, boolean onlyDecodes, FrameSocket socket) throws IOException {
+        ForwardedRequest.Builder head = ForwardedRequest.newBuilder()
+                .setMethod(request.head.method().name())
+                .setUri(request.head.uri())
+                .setUser(request.access.user().origin())
+                .setAddress(request.peer.address())
+                .setState(state.get().watchRequest())
+                .setOnlyDecodes(onlyDecodes);
+        for (String name : request.head.headers().names()) {
+            if (!CREDENTIALS.contains(name.toLowerCase(Locale.ROOT))) {
+                head.putHeaders(name, request.head.headers().get(name));
+            }
+        }
+        socket.sendLater(head.build().toByteString());
+        if (!request.content.isEmpty()) {
+            socket.sendLater(request.content);
+        }
+        BodyStream rest = request.body.rest();
+        if (rest != null) {
+            for (ByteString part = rest.take(); !part.isEmpty(); part = rest.take()) {
+                socket.sendLater(part);
+            }
+        }
+        socket.send(ByteString.EMPTY);
+    }
+}
