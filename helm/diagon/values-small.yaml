@@ -14,7 +14,7 @@ coordinator:
 dataNode:
   resources:
     requests: {cpu: 100m, memory: 768Mi}
-    limits: {memory: 1Gi}
+    limits: {memory: 1536Mi}
   persistence:
     size: 5Gi
 dataNodeGroups:

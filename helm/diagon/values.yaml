@@ -49,7 +49,7 @@ defaultResources:
   # -- Default requests and limits of data nodes
   dataNode:
     requests: {cpu: 300m, memory: 1Gi}
-    limits: {memory: 1Gi}
+    limits: {memory: 1536Mi}
 
 # Defaults of all pods. `master`, `coordinator`, `dataNode` and each group of data nodes accept the same keys. The most specific value wins, maps are
 # merged, and null removes a key.

@@ -26,6 +26,10 @@
       <artifactId>diagon-scripts</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.diagon</groupId>
+      <artifactId>diagon-workers</artifactId>
+    </dependency>
+    <dependency>
       <groupId>org.opensearch</groupId>
       <artifactId>opensearch-x-content</artifactId>
       <version>${opensearch-libraries.version}</version>

@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
-  <!-- No service depends on this module. A coordinator runs the jars in target/module as a child process if diagon.ingest.attachment-module names that directory. -->
+  <!-- No service depends on this module. A coordinator runs the jars in target/module in a worker if diagon.ingest.attachment-module names that directory. -->
   <modelVersion>4.0.0</modelVersion>
 
   <parent>

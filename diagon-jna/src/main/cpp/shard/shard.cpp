@@ -53,20 +53,29 @@ Shard::Shard(std::string directory, const v1::ShardConfig& config, std::shared_p
   if (config.has_view()) install(config.view(), config.incoming());
 }
 
+// A new schema may wait for the text library, so it is built without the lock, and again if another one was faster.
 void Shard::apply_mapping(const v1::IndexMapping& mapping) {
-  std::lock_guard lock(state_mutex_);
-  const bool is_newer = mapping.version() > schema_->mapping().version();
-  if (!is_newer && !mapping.has_settings()) return;
-  v1::IndexMapping next = is_newer ? mapping : schema_->mapping();
-  *next.mutable_settings() = mapping.has_settings() ? mapping.settings() : schema_->settings();
-  if (mapping.has_settings()) *next.mutable_derived() = mapping.derived();  // a setting turns them off
-  replace_schema_locked(std::make_shared<const Schema>(std::move(next), schema_->shared_analyzers()));
+  while (true) {
+    const auto current = schema();
+    const bool is_newer = mapping.version() > current->mapping().version();
+    if (!is_newer && !mapping.has_settings()) return;
+    v1::IndexMapping next = is_newer ? mapping : current->mapping();
+    *next.mutable_settings() = mapping.has_settings() ? mapping.settings() : current->settings();
+    if (mapping.has_settings()) *next.mutable_derived() = mapping.derived();  // a setting turns them off
+    auto built = std::make_shared<const Schema>(std::move(next), current->shared_analyzers());
+    std::lock_guard lock(state_mutex_);
+    if (schema_ == current) return replace_schema_locked(std::move(built));
+  }
 }
 
 void Shard::apply_analysis(const v1::AnalysisSettings& analysis) {
-  auto analyzers = std::make_shared<const AnalyzerRegistry>(analysis, name_.index);
-  std::lock_guard lock(state_mutex_);
-  replace_schema_locked(std::make_shared<const Schema>(schema_->mapping(), std::move(analyzers)));
+  const auto analyzers = std::make_shared<const AnalyzerRegistry>(analysis, name_.index);
+  while (true) {
+    const auto current = schema();
+    auto built = std::make_shared<const Schema>(current->mapping(), analyzers);
+    std::lock_guard lock(state_mutex_);
+    if (schema_ == current) return replace_schema_locked(std::move(built));
+  }
 }
 
 // Searches resolve fields by the schema of their snapshot, so there has to be a new one.

@@ -2006,7 +2006,7 @@ spec:
                   read -r _ status _ <&3 && cat <&3 && [ "$status" = 200 ]
           resources:
             limits:
-              memory: 1Gi
+              memory: 1536Mi
             requests:
               cpu: 300m
               memory: 1Gi

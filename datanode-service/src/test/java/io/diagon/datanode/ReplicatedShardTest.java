@@ -6,6 +6,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import io.diagon.error.ErrorCode;
+import io.diagon.logging.LogValues;
 import io.diagon.protocol.node.RefreshPolicy;
 import io.diagon.protocol.node.ShardBulkResult;
 import io.diagon.protocol.shard.ForceMergeRequest;
@@ -153,6 +154,7 @@ class ReplicatedShardTest extends ReplicatedShardFixture {
         ListAppender<ILoggingEvent> log = new ListAppender<>();
         log.start();
         logger.addAppender(log);
+        LogValues.install(logger.getLoggerContext());
         try {
             startMaster(Map.of(
                     "index.indexing.slowlog.threshold.index.info", "0ms", "index.indexing.slowlog.source", "12"));

@@ -1,6 +1,7 @@
 package io.diagon.engine;
 
 import com.google.protobuf.MessageLite;
+import io.diagon.analysis.TextCaller;
 import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.shard.AnalyzeRequest;
@@ -15,9 +16,11 @@ import io.diagon.protocol.write.GetRequest;
 import io.diagon.protocol.write.GetResponse;
 import io.diagon.protocol.write.WriteBatch;
 import io.diagon.protocol.write.WriteBatchResult;
+import io.diagon.protocol.write.WriteOrigin;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** A shard in Diagon, the C++ engine, in this process. A batch, a search or a fetch is one native call. */
@@ -39,8 +42,8 @@ public final class NativeShardEngine implements ShardEngine {
             NativeCall.Argument path = call.argument(directory.toAbsolutePath().toString());
             NativeCall.Argument settings = call.argument(config);
             NativeCall.Result out = call.result();
-            NativeCall.check(DiagonLibrary.diagon_shard_open(
-                    path.address(), path.length(), settings.address(), settings.length(), out.address()));
+            NativeCall.check(TextCaller.essential(() -> DiagonLibrary.diagon_shard_open(
+                    path.address(), path.length(), settings.address(), settings.length(), out.address())));
             return new NativeShardEngine(out.getLong());
         }
     }
@@ -52,7 +55,9 @@ public final class NativeShardEngine implements ShardEngine {
 
     /** Makes a commit from the commits of other shards. */
     public static void combine(CombineRequest request) {
-        NativeCall.send(request, DiagonLibrary::diagon_combine);
+        NativeCall.send(
+                request,
+                (address, length) -> TextCaller.essential(() -> DiagonLibrary.diagon_combine(address, length)));
     }
 
     /**
@@ -116,13 +121,18 @@ public final class NativeShardEngine implements ShardEngine {
 
     @Override
     public void applyMapping(IndexMapping mapping) {
-        NativeCall.send(mapping, (address, length) -> DiagonLibrary.diagon_shard_apply_mapping(shard, address, length));
+        NativeCall.send(
+                mapping,
+                (address, length) ->
+                        TextCaller.essential(() -> DiagonLibrary.diagon_shard_apply_mapping(shard, address, length)));
     }
 
     @Override
     public void applyAnalysis(AnalysisSettings analysis) {
         NativeCall.send(
-                analysis, (address, length) -> DiagonLibrary.diagon_shard_apply_analysis(shard, address, length));
+                analysis,
+                (address, length) ->
+                        TextCaller.essential(() -> DiagonLibrary.diagon_shard_apply_analysis(shard, address, length)));
     }
 
     @Override
@@ -143,10 +153,11 @@ public final class NativeShardEngine implements ShardEngine {
 
     @Override
     public WriteBatchResult write(WriteBatch batch) {
-        return NativeCall.exchange(
+        Supplier<WriteBatchResult> write = () -> NativeCall.exchange(
                 batch,
                 (address, length, out) -> DiagonLibrary.diagon_shard_write(shard, address, length, out),
                 WriteBatchResult.parser());
+        return batch.getOrigin() == WriteOrigin.PRIMARY ? write.get() : TextCaller.essential(write);
     }
 
     @Override

@@ -1,6 +1,8 @@
 package io.diagon.engine;
 
+import io.diagon.analysis.TextCaller;
 import io.diagon.analysis.TextLibrary;
+import io.diagon.analysis.TextWorker;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.common.Failure;
 import io.diagon.protocol.text.TextRequest;
@@ -17,9 +19,9 @@ import org.slf4j.LoggerFactory;
  * Passes the engine's requests for tokens, dates and regular expressions to the {@link TextLibrary} of this process.
  */
 public final class NativeTexts {
-    public static final TextLibrary LIBRARY = new TextLibrary();
+    public static final TextWorker WORKER = new TextWorker();
+    public static final TextLibrary LIBRARY = new TextLibrary(WORKER);
 
-    private static final ScopedValue<Boolean> ON_EVENT_LOOP = ScopedValue.newInstance();
     /** A text is on the heap as bytes, as characters and as tokens. */
     private static final long MAX_REQUEST_BYTES =
             Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16);
@@ -28,19 +30,19 @@ public final class NativeTexts {
 
     /**
      * Calls the engine from a thread that must not wait. The calls fail with {@code WORKER_THREAD_REQUIRED} instead of
-     * running Lucene's analyzers or waiting for the disk.
+     * waiting for the worker or the disk.
      */
     public static <T> T onEventLoop(Supplier<T> calls) {
-        return ScopedValue.where(ON_EVENT_LOOP, true).call(calls::get);
+        return TextCaller.withoutWaiting(calls);
     }
 
     static boolean isOnEventLoop() {
-        return ON_EVENT_LOOP.isBound();
+        return !TextCaller.mayWait();
     }
 
     /** Makes a call of the engine, which does not wait for the disk within {@link #onEventLoop}. */
     static int readingPages(IntSupplier call) {
-        if (!ON_EVENT_LOOP.isBound()) {
+        if (TextCaller.mayWait()) {
             return call.getAsInt();
         }
         DiagonLibrary.diagon_set_no_disk_wait(1);
@@ -75,9 +77,7 @@ public final class NativeTexts {
         }
         TextRequest request = TextRequest.parseFrom(
                 MemorySegment.ofAddress(address).reinterpret(length).asByteBuffer());
-        return ON_EVENT_LOOP.isBound() && TextLibrary.mayBeSlow(request)
-                ? failure(ErrorCode.WORKER_THREAD_REQUIRED, "")
-                : LIBRARY.answer(request);
+        return LIBRARY.answer(request);
     }
 
     private static TextResponse failure(ErrorCode code, String reason) {

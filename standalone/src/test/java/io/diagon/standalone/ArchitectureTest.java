@@ -147,6 +147,36 @@ class ArchitectureTest {
         assertIndependent(API, "io.diagon.coordinator.core.search.phase");
     }
 
+    /** The data node calls the worker's code itself only in {@code TextWorker}, and only if workers are turned off. */
+    @Test
+    void onlyTheWorkerOfADataNodeKnowsLucene() {
+        String lucene = "io.diagon.analysis.lucene..";
+        String worker = "io.diagon.analysis.worker..";
+        noClasses()
+                .that()
+                .resideInAnyPackage("io.diagon.datanode..", "io.diagon.engine", "io.diagon.analysis")
+                .should()
+                .dependOnClassesThat()
+                .resideInAnyPackage("org.apache.lucene..", "org.opensearch..", "com.ibm.icu..")
+                .check(ALL);
+        noClasses()
+                .that()
+                .resideOutsideOfPackages(lucene, worker)
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage(lucene)
+                .check(ALL);
+        noClasses()
+                .that()
+                .resideOutsideOfPackage(worker)
+                .and()
+                .doNotHaveSimpleName("TextWorker")
+                .should()
+                .accessClassesThat()
+                .haveSimpleName("TextService")
+                .check(ALL);
+    }
+
     @Test
     void theDslKnowsNeitherSpringNorNetty() {
         assertIndependent("io.diagon.dsl..", "org.springframework..", "io.netty..", "reactor..");

@@ -9,12 +9,12 @@ import io.diagon.coordinator.core.worker.FrontService;
 import io.diagon.coordinator.http.WorkerRequests;
 import io.diagon.kubernetes.DynamicConfiguration;
 import io.diagon.memory.Ledger;
+import io.diagon.metrics.WorkerMetrics;
 import io.diagon.worker.Supervisor;
 import io.diagon.worker.WorkerCommand;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
@@ -46,8 +46,13 @@ class FrontConfiguration {
                 configured.toBytes() > 0
                         ? configured.toBytes()
                         : 2 * Runtime.getRuntime().maxMemory());
-        WorkerCommand command = new WorkerCommand(null, WorkerApplication.class.getName(), List.of());
+        WorkerCommand command = WorkerCommand.of(WorkerApplication.class);
         return new Supervisor("requests", command, heap, Math.max(MIN_HEAP_BYTES, heap / 4), ledger);
+    }
+
+    @Bean
+    WorkerMetrics workerMetrics(Supervisor supervisor) {
+        return new WorkerMetrics(supervisor);
     }
 
     @Bean

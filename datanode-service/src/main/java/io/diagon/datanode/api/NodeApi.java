@@ -33,6 +33,7 @@ import io.diagon.datanode.lifecycle.cluster.DanglingIndices;
 import io.diagon.datanode.lifecycle.replication.ReplicaSession;
 import io.diagon.datanode.storage.Storage;
 import io.diagon.datanode.storage.shard.ShardRegistry;
+import io.diagon.engine.NativeTexts;
 import io.diagon.memory.BreakerLimit;
 import io.diagon.memory.Ledger;
 import io.diagon.memory.RequestBreaker;
@@ -105,7 +106,7 @@ public final class NodeApi {
                 readers,
                 ledger);
         ShardStatistics statistics = new ShardStatistics(cache);
-        Scripts scripts = new Scripts(state::awaitVersion);
+        Scripts scripts = new Scripts(state::awaitVersion, NativeTexts.WORKER::trial);
         NodeStatistics nodeStatistics = new NodeStatistics(sources, metrics.sampler(), scripts, storage.fileCache());
         this.sample = () -> nodeStatistics.sample(() ->
                 RepositoryMetrics.sample(storage.repositories().counters(), storage.fileCache(), lifecycle.remote()));

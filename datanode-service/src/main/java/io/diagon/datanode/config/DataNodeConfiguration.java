@@ -7,10 +7,13 @@ import io.diagon.datanode.lifecycle.shutdown.ShutdownReason;
 import io.diagon.datanode.storage.shard.EngineProvider;
 import io.diagon.datanode.storage.shard.MemoryEngines;
 import io.diagon.datanode.storage.shard.NativeEngines;
+import io.diagon.engine.NativeShardEngine;
 import io.diagon.engine.NativeTexts;
 import io.diagon.kubernetes.DynamicSettings;
 import io.diagon.metrics.ServiceCollector;
+import io.diagon.metrics.WorkerMetrics;
 import io.diagon.tls.NodeChannels;
+import io.diagon.worker.Supervisor;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.IOException;
@@ -44,12 +47,14 @@ class DataNodeConfiguration {
     @Bean
     @ConditionalOnMissingBean
     EngineProvider engineProvider(DataNodeProperties properties) {
-        NativeTexts.LIBRARY.setDirectory(Path.of(properties.path().dictionaries()));
+        NativeTexts.LIBRARY.setDirectories(
+                Path.of(properties.path().dictionaries()),
+                Path.of(properties.path().data(), "dictionary-copies"));
         return switch (properties.engine()) {
             case NATIVE ->
                 NativeEngines.load(
                         properties.limits().nativeMemoryBytes(),
-                        properties.nativeMemory().processLimit(),
+                        properties.nativeMemory().processLimit(0),
                         properties.limits().searchThreads());
             case MEMORY -> new MemoryEngines();
         };
@@ -79,7 +84,20 @@ class DataNodeConfiguration {
                 meters,
                 statefulSet == null ? () -> ShutdownReason.RESTART : statefulSet::shutdownReason);
         var _ = late.thenAccept(known -> node.attributes(properties.attributes(known)));
+        if (properties.worker().enabled()) {
+            useWorkers(properties, node, meters);
+        }
         return node;
+    }
+
+    private static void useWorkers(DataNodeProperties properties, DataNode node, MeterRegistry meters) {
+        Supervisor workers = NativeTexts.WORKER.useProcesses(properties.worker().heapBytes(), node.ledger());
+        new WorkerMetrics(workers).bindTo(meters);
+        if (properties.engine() == DataNodeProperties.Engine.NATIVE) {
+            workers.onMemoryChange(bytes -> NativeShardEngine.limitMemory(
+                    properties.limits().nativeMemoryBytes(),
+                    properties.nativeMemory().processLimit(bytes)));
+        }
     }
 
     @Bean

@@ -33,7 +33,8 @@ public record DataNodeProperties(
         @DefaultValue Shutdown shutdown,
         @DefaultValue Search search,
         @DefaultValue Write write,
-        @DefaultValue NativeMemory nativeMemory) {
+        @DefaultValue NativeMemory nativeMemory,
+        @DefaultValue Worker worker) {
 
     public enum Engine {
         /** The C++ engine. */
@@ -112,15 +113,28 @@ public record DataNodeProperties(
      * @param limitBytes 0: half of the memory that the heap leaves of the machine or container; the other half is for
      *     mapped files
      * @param processLimitBytes the resident memory at which the engine refuses large requests; 0: 90 % of the machine
-     *     or container
+     *     or container, less the memory of the running workers
      */
     public record NativeMemory(
             @DefaultValue("0") long limitBytes,
             @DefaultValue("0") long processLimitBytes) {
-        long processLimit() {
-            return processLimitBytes > 0
-                    ? processLimitBytes
-                    : ProcessCounters.read().getMemoryTotalBytes() / 10 * 9;
+        long processLimit(long workerBytes) {
+            long shared = ProcessCounters.read().getMemoryTotalBytes() / 10 * 9;
+            return processLimitBytes > 0 ? processLimitBytes : Math.max(shared / 2, shared - workerBytes);
+        }
+    }
+
+    /**
+     * @param enabled false: analyzers and the scripts of updates run in the node, without limits
+     * @param heap of the shared worker; 0: half of the node's heap, from 160 MB to 2 GB
+     */
+    public record Worker(
+            @DefaultValue("true") boolean enabled,
+            @DefaultValue("0") DataSize heap) {
+        long heapBytes() {
+            return heap.toBytes() > 0
+                    ? heap.toBytes()
+                    : Math.clamp(Runtime.getRuntime().maxMemory() / 2, 160L << 20, 2L << 30);
         }
     }
 

@@ -1,11 +1,8 @@
 package io.diagon.analysis;
 
-import io.diagon.analysis.meter.Meter;
-import io.diagon.analysis.meter.MeteredCalls;
-import io.diagon.analysis.meter.MeteredClassLoader;
+import io.diagon.analysis.AnalyzerCalls.Analyzers;
 import io.diagon.date.DateFormat;
 import io.diagon.error.SearchException;
-import io.diagon.protocol.mapping.AnalysisComponent;
 import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.text.TextRequest;
 import io.diagon.protocol.text.TextResponse;
@@ -19,49 +16,51 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Stream;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the {@link TextRequest}s of the engine. The shards of an index share its analyzers. Lucene is loaded when the
- * first request needs it. Thread-safe.
+ * Answers the {@link TextRequest}s of the engine. It parses dates and finds hexagons itself, and passes all else to
+ * the worker. The shards of an index share its analyzers. The node keeps only their definition. Thread-safe.
  */
 public final class TextLibrary {
     private static final Instant EARLIEST = Instant.ofEpochMilli(Long.MIN_VALUE);
     private static final Instant LATEST = Instant.ofEpochMilli(Long.MAX_VALUE);
 
-    private static final class Lucene {
-        static final IndexAnalysis.Factory FACTORY = new MeteredClassLoader()
-                .create("io.diagon.analysis.lucene.LuceneAnalysis$Factory", IndexAnalysis.Factory.class);
-    }
-
     private static final class Shared {
         final long handle;
         final TextRequest.Open definition;
-        final IndexAnalysis analysis;
+        /** A reload replaces them. */
+        volatile Analyzers analyzers;
+
         int users;
 
-        Shared(long handle, TextRequest.Open definition, IndexAnalysis analysis) {
-            this.handle = handle;
-            this.definition = definition;
-            this.analysis = analysis;
+        Shared(Analyzers analyzers) {
+            this.handle = analyzers.id();
+            this.definition = analyzers.index();
+            this.analyzers = analyzers;
         }
     }
 
+    private final AnalyzerCalls calls;
     private final Map<Long, Shared> byHandle = new ConcurrentHashMap<>();
-    /** Guards itself, the users of its values and {@link #lastHandle}. */
+    /** Guards itself and the users of its values. */
     private final Map<TextRequest.Open, Shared> byDefinition = new HashMap<>();
 
-    private long lastHandle;
-    private volatile Path directory = Path.of("dictionaries");
+    private final AtomicLong lastId = new AtomicLong();
+    private volatile Dictionaries dictionaries = new Dictionaries(Path.of("dictionaries"), null);
 
-    /** Sets the directory of synonyms, stop words and dictionaries. No path of a definition leaves it. */
-    public void setDirectory(Path directory) {
-        this.directory = directory;
+    public TextLibrary(TextWorker worker) {
+        this.calls = new AnalyzerCalls(worker);
     }
 
-    /** Whether the request may load Lucene or run a user's regular expression. Such a request can take seconds. */
-    public static boolean mayBeSlow(TextRequest request) {
-        return !request.hasDate() && !request.hasClose();
+    /**
+     * @param directory has synonyms, stop words and dictionaries. No path of a definition leaves it
+     * @param copies gets the versions of these files that open indices use
+     */
+    public void setDirectories(Path directory, Path copies) {
+        dictionaries = new Dictionaries(directory, copies);
     }
 
     /** An invalid request gives a response with a failure. */
@@ -71,21 +70,18 @@ public final class TextLibrary {
             switch (request.getOperationCase()) {
                 case OPEN -> response.setAnalysis(open(request.getOpen()).handle);
                 case CLOSE -> close(shared(request));
-                case DESCRIBE -> {
-                    return Meter.forBuild(() -> shared(request).analysis.describe(request));
-                }
-                case TOKENIZE, NORMALIZE -> {
-                    return shared(request).analysis.tokenize(request);
+                case DESCRIBE, TOKENIZE, NORMALIZE, MATCH -> {
+                    Supplier<TextResponse> answer = () -> calls.answer(analyzersOf(request), request);
+                    return request.getAcknowledged() ? TextCaller.essential(answer) : answer.get();
                 }
                 case ANALYZE -> {
-                    IndexAnalysis analysis = request.getAnalysis() == 0
-                            ? build(AnalysisSettings.getDefaultInstance())
-                            : shared(request).analysis;
-                    response.setAnalyzed(Meter.forBuild(() -> analysis.analyze(request)));
+                    return calls.analyze(analyzersOf(request), request, dictionaries.directory());
                 }
                 case DATE -> parse(request.getDate(), response);
-                case MATCH -> response.setMatches(matches(request.getMatch()));
-                case HEXAGONS -> Hexagons.find(request.getHexagons(), response);
+                case HEXAGONS -> {
+                    TextCaller.requireMayWait();
+                    Hexagons.find(request.getHexagons(), response);
+                }
                 case OPERATION_NOT_SET -> throw new IllegalArgumentException("the request has no operation");
             }
         } catch (SearchException failed) {
@@ -102,47 +98,48 @@ public final class TextLibrary {
     public List<String> reload(String indexName) {
         return byHandle.values().stream()
                 .filter(shared -> shared.definition.getIndexName().equals(indexName))
-                .flatMap(shared -> Meter.forBuild(shared.analysis::reload).stream())
+                .flatMap(shared -> reload(shared).stream())
                 .distinct()
                 .toList();
+    }
+
+    private List<String> reload(Shared shared) {
+        synchronized (shared) {
+            Analyzers next = new Analyzers(
+                    lastId.incrementAndGet(),
+                    shared.definition,
+                    shared.analyzers.files(),
+                    dictionaries.copyFor(shared.definition.getSettings()));
+            List<String> names = calls.build(next);
+            shared.analyzers = next;
+            return names;
+        }
     }
 
     /**
      * Keeps the analyzers of an index until the result is run, if they read files or are updateable. An engine that
      * opens meanwhile gets these analyzers, even if the files have changed. Other analyzers are the same after each
-     * build, so they need not occupy the heap.
+     * build.
      *
      * @throws SearchException ILLEGAL_ARGUMENT if a file is missing or invalid
      */
     public Runnable retain(String indexName, AnalysisSettings settings) {
-        if (Stream.of(
-                        settings.getAnalyzersList(),
-                        settings.getTokenizersList(),
-                        settings.getTokenFiltersList(),
-                        settings.getCharFiltersList())
-                .flatMap(List::stream)
-                .noneMatch(TextLibrary::mayChange)) {
+        if (!Dictionaries.areUsedBy(settings)) {
             return () -> {};
         }
-        Shared shared = open(TextRequest.Open.newBuilder()
+        Shared shared = TextCaller.essential(() -> open(TextRequest.Open.newBuilder()
                 .setIndexName(indexName)
                 .setSettings(settings)
-                .build());
+                .build()));
         return () -> close(shared);
-    }
-
-    private static boolean mayChange(AnalysisComponent component) {
-        return component.getType().equals("hunspell")
-                || component.getParametersMap().keySet().stream()
-                        .anyMatch(name -> name.matches(".*_path|user_dictionary|rule_files|rules|updateable"));
     }
 
     private Shared shared(TextRequest request) {
         return Objects.requireNonNull(byHandle.get(request.getAnalysis()));
     }
 
-    private IndexAnalysis build(AnalysisSettings settings) {
-        return Meter.forBuild(() -> Lucene.FACTORY.create(settings, directory));
+    private @Nullable Analyzers analyzersOf(TextRequest request) {
+        return request.getAnalysis() == 0 ? null : shared(request).analyzers;
     }
 
     /** A build may take seconds, so it holds no lock. Shards that open at the same time may both build. */
@@ -154,35 +151,25 @@ public final class TextLibrary {
                 return known;
             }
         }
-        IndexAnalysis analysis = build(definition.getSettings());
-        Shared shared;
+        TextCaller.requireMayWait();
+        Dictionaries.Copy files = dictionaries.copyFor(definition.getSettings());
+        Analyzers analyzers = new Analyzers(lastId.incrementAndGet(), definition, files, files);
+        calls.build(analyzers);
         synchronized (byDefinition) {
-            shared = byDefinition.computeIfAbsent(definition, _ -> new Shared(++lastHandle, definition, analysis));
+            Shared shared = byDefinition.computeIfAbsent(definition, _ -> new Shared(analyzers));
             shared.users++;
             byHandle.put(shared.handle, shared);
+            return shared;
         }
-        if (!shared.analysis.equals(analysis)) {
-            close(analysis);
-        }
-        return shared;
     }
 
     private void close(Shared shared) {
         synchronized (byDefinition) {
-            if (--shared.users > 0) {
-                return;
+            if (--shared.users == 0) {
+                byDefinition.remove(shared.definition);
+                byHandle.remove(shared.handle);
             }
-            byDefinition.remove(shared.definition);
-            byHandle.remove(shared.handle);
         }
-        close(shared.analysis);
-    }
-
-    private static void close(IndexAnalysis analysis) {
-        Meter.forBuild(() -> {
-            analysis.close();
-            return true;
-        });
     }
 
     private static void parse(TextRequest.Date date, TextResponse.Builder response) {
@@ -195,13 +182,5 @@ public final class TextLibrary {
                     .setEpochMillis(time.toEpochMilli())
                     .setNanos(time.get(ChronoField.NANO_OF_SECOND) % 1_000_000);
         }
-    }
-
-    private static boolean matches(TextRequest.Pattern match) {
-        return new Meter(0, false)
-                .forText(
-                        match.getText().length(),
-                        () -> MeteredCalls.matcher(MeteredCalls.compile(match.getPattern()), match.getText())
-                                .matches());
     }
 }

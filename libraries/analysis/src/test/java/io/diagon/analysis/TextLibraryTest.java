@@ -5,6 +5,8 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.google.protobuf.ByteString;
 import io.diagon.error.ErrorCode;
+import io.diagon.memory.CurrentUser;
+import io.diagon.memory.Ledger;
 import io.diagon.protocol.common.Failure;
 import io.diagon.protocol.mapping.AnalysisComponent;
 import io.diagon.protocol.mapping.AnalysisSettings;
@@ -16,7 +18,11 @@ import io.diagon.protocol.text.TextResponse;
 import io.diagon.protocol.text.Tokens;
 import io.diagon.testing.Suite;
 import io.diagon.testing.WorldTexts;
+import io.diagon.worker.Supervisor;
+import io.diagon.worker.WorkerProcess;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -33,17 +39,24 @@ import org.apache.lucene.analysis.pl.PolishAnalyzer;
 import org.apache.lucene.analysis.tokenattributes.CharTermAttribute;
 import org.apache.lucene.analysis.tokenattributes.OffsetAttribute;
 import org.apache.lucene.analysis.tokenattributes.PositionIncrementAttribute;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The analyzers of OpenSearch's plugins have Lucene's tokens, and no definition takes a thread or the heap. */
+/** The analyzers of OpenSearch's plugins have Lucene's tokens, and a worker may end at any time. */
 class TextLibraryTest {
-    private static final TextLibrary LIBRARY = new TextLibrary();
-    /** The time that a request has left after this much is a tenth of a second. */
-    private static final long USED_NANOS = 9_900_000_000L;
+    private static final TextWorker WORKER = new TextWorker();
+    private static final Supervisor SUPERVISOR = WORKER.useProcesses(160 << 20, new Ledger());
+    private static final TextLibrary LIBRARY = new TextLibrary(WORKER);
+
+    @AfterAll
+    static void stop() {
+        SUPERVISOR.close();
+    }
 
     static Stream<Arguments> plugins() throws IOException {
         return Stream.of(
@@ -134,14 +147,12 @@ class TextLibraryTest {
         String as = "a".repeat(40) + '!';
         String backtracking = "(.*a){20}b";
         return Stream.of(
-                attack(as, "takes longer", "pattern_replace", "pattern", backtracking),
                 attack(as, "takes longer", "pattern_capture", "patterns", backtracking),
-                attack(as, "takes longer", "keyword_marker", "keywords_pattern", backtracking),
-                attack(as, "too many ways", "pattern_replace", "pattern", "(|)".repeat(50) + 'b'),
+                attack(as, "takes longer", "pattern_replace", "pattern", "(|)".repeat(50) + 'b'),
                 attack("ab".repeat(100_000), "too deeply", "pattern_replace", "pattern", "(a|b)*c"),
                 attack(
                         "a".repeat(1 << 20),
-                        "heap",
+                        "memory",
                         "pattern_replace",
                         "pattern",
                         ".+",
@@ -149,10 +160,10 @@ class TextLibraryTest {
                         "$0".repeat(1000)),
                 // A character of three bytes reaches this limit well before that of the time, also on a slow machine.
                 attack("€".repeat(20_000), "bytes of tokens", "ngram", "max_gram", "100000"),
-                attack("a", "heap", "min_hash", "hash_count", "2000000000"),
+                attack("a", "memory", "min_hash", "hash_count", "2000000000"),
                 arguments(
                         "a",
-                        "heap",
+                        "memory",
                         AnalysisSettings.newBuilder()
                                 .addTokenizers(AnalysisComponent.newBuilder()
                                         .setName("t")
@@ -173,8 +184,9 @@ class TextLibraryTest {
 
     @ParameterizedTest(name = "{index} {1}")
     @MethodSource("attacks")
+    @Tag("full")
     void refuses(String text, String reason, AnalysisSettings settings) {
-        TextResponse opened = open(settings);
+        TextResponse opened = CurrentUser.call("attacker", () -> open("attacker", settings));
         Failure failure = opened.hasFailure()
                 ? opened.getFailure()
                 : tokenize(opened.getAnalysis(), text).getFailure();
@@ -196,27 +208,45 @@ class TextLibraryTest {
                                 .setIsArray(true)
                                 .build());
 
-        assertThat(open(settings.build()).getFailure().getReason()).containsAnyOf("heap", "takes longer");
+        assertThat(CurrentUser.call("attacker", () -> open(settings.build()))
+                        .getFailure()
+                        .getReason())
+                .containsAnyOf("memory", "takes longer");
     }
 
     @Test
-    void theTextsOfARequestShareItsTime() {
-        long handle = open(chain("tokenizer", "keyword", "type", "pattern_replace", "pattern", "(.*a){20}b"))
+    @Tag("full")
+    void aSlowTextFailsAloneUntilItsRequestHasNoTimeLeft() {
+        long handle = open("slow", chain("tokenizer", "keyword", "type", "pattern_replace", "pattern", "(.*a){20}b"))
                 .getAnalysis();
         TextRequest.Text slow = text("a".repeat(40));
-
         TextResponse response = LIBRARY.answer(TextRequest.newBuilder()
                 .setAnalysis(handle)
-                .setSlowNanos(USED_NANOS)
-                .setTokenize(TextRequest.Texts.newBuilder()
-                        .addTexts(slow)
-                        .addTexts(slow)
-                        .addTexts(text("b")))
+                .setTokenize(TextRequest.Texts.newBuilder().addAllTexts(List.of(slow, text("b"), slow, text("c"))))
                 .build());
 
         assertThat(response.getTokensList())
-                .map(tokens -> tokens.getFailure().getReason())
-                .containsExactly("the analysis takes longer than [100ms]", "the analysis takes longer than [0ms]", "");
+                .map(tokens -> tokens.hasFailure()
+                        ? ErrorCode.of(tokens.getFailure().getCode()).status()
+                        : 200)
+                .containsExactly(400, 200, 400, 429);
+    }
+
+    @Test
+    void aNewWorkerHasTheFilesOfTheOldOneAndNoSecrets(@TempDir Path files, @TempDir Path copies) throws IOException {
+        LIBRARY.setDirectories(files, copies);
+        Files.writeString(files.resolve("words"), "a => old");
+        long handle = open(chain("tokenizer", "standard", "type", "synonym", "synonyms_path", "words"))
+                .getAnalysis();
+        Files.writeString(files.resolve("words"), "a => changed");
+        for (WorkerProcess worker : SUPERVISOR.workers()) {
+            assertThat(Files.readString(Path.of("/proc/" + worker.pid() + "/environ"))
+                            .contains("HOME="))
+                    .isFalse();
+            ProcessHandle.of(worker.pid()).orElseThrow().destroyForcibly();
+        }
+
+        assertThat(tokenize(handle, "a").getEncoded().toStringUtf8()).endsWith("old");
     }
 
     private static Arguments attack(String text, String reason, String filter, String... parameters) {
@@ -256,8 +286,12 @@ class TextLibraryTest {
     }
 
     private static TextResponse open(AnalysisSettings settings) {
+        return open("index", settings);
+    }
+
+    private static TextResponse open(String index, AnalysisSettings settings) {
         return LIBRARY.answer(TextRequest.newBuilder()
-                .setOpen(TextRequest.Open.newBuilder().setSettings(settings))
+                .setOpen(TextRequest.Open.newBuilder().setIndexName(index).setSettings(settings))
                 .build());
     }
 
@@ -271,7 +305,6 @@ class TextLibraryTest {
     private static Tokens tokenize(long handle, String text) {
         return LIBRARY.answer(TextRequest.newBuilder()
                         .setAnalysis(handle)
-                        .setSlowNanos(USED_NANOS)
                         .setTokenize(TextRequest.Texts.newBuilder().addTexts(text(text)))
                         .build())
                 .getTokens(0);

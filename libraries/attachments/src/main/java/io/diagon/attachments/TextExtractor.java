@@ -1,13 +1,10 @@
 package io.diagon.attachments;
 
-import java.io.BufferedOutputStream;
 import java.io.ByteArrayInputStream;
-import java.io.DataInputStream;
-import java.io.DataOutputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.BiFunction;
 import org.apache.tika.Tika;
 import org.apache.tika.exception.TikaException;
 import org.apache.tika.exception.ZeroByteFileException;
@@ -16,37 +13,14 @@ import org.apache.tika.metadata.Office;
 import org.apache.tika.metadata.TikaCoreProperties;
 
 /**
- * A process that extracts the text of files with Apache Tika, until its input ends.
- *
- * <p>A request is the most characters to extract, the length of the file and its bytes. An answer is a count, and for
- * each property its name, the length of its value and the value in UTF-8. Numbers and names are written by
- * {@link DataOutputStream}. A file that can not be read has the property {@code error}.
+ * Extracts the properties of a file with Apache Tika, and at most the given number of characters of its text. A file
+ * that can not be read has the property {@code error}. Thread-safe.
  */
-public final class TextExtractor {
+public final class TextExtractor implements BiFunction<byte[], Integer, Map<String, String>> {
+    private final Tika tika = new Tika();
 
-    private TextExtractor() {}
-
-    /** Answers the requests on standard input, one at a time. The end of the input throws EOFException. */
-    public static void main(String[] arguments) throws IOException {
-        DataInputStream in = new DataInputStream(System.in);
-        DataOutputStream out = new DataOutputStream(new BufferedOutputStream(System.out));
-        System.setOut(System.err); // some parsers print
-        Tika tika = new Tika();
-        while (true) {
-            int characters = in.readInt();
-            Map<String, String> properties = extract(tika, in.readNBytes(in.readInt()), characters);
-            out.writeInt(properties.size());
-            for (Map.Entry<String, String> property : properties.entrySet()) {
-                byte[] value = property.getValue().getBytes(StandardCharsets.UTF_8);
-                out.writeUTF(property.getKey());
-                out.writeInt(value.length);
-                out.write(value);
-            }
-            out.flush();
-        }
-    }
-
-    private static Map<String, String> extract(Tika tika, byte[] file, int characters) {
+    @Override
+    public Map<String, String> apply(byte[] file, Integer characters) {
         Metadata metadata = new Metadata();
         String text;
         try {

@@ -32,7 +32,8 @@ public final class KernelThread {
         return CURRENT.get();
     }
 
-    static boolean currentHasLowPriority() {
+    /** A process inherits the priority of the thread that starts it. */
+    public static boolean currentHasLowPriority() {
         KernelThread known = CURRENT.get();
         return known != null && known.hasLowPriority;
     }

@@ -10,6 +10,8 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.StoredCode;
 import io.diagon.protocol.script.Script;
 import io.diagon.protocol.shard.JvmAndHost;
+import io.diagon.protocol.worker.TextWork;
+import io.diagon.protocol.worker.TextWorkResult;
 import io.diagon.script.painless.PainlessCompiler;
 import io.diagon.script.runtime.CompiledScript;
 import io.diagon.script.runtime.JsonMaps;
@@ -21,6 +23,7 @@ import io.diagon.script.wasm.WasmFunction;
 import io.diagon.settings.RequestSettings;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.LongFunction;
 import org.jspecify.annotations.Nullable;
@@ -34,9 +37,17 @@ public final class Scripts {
     private static final int MIN_WEIGHT = 32 << 10;
     private static final int WEIGHT_PER_CHARACTER = 20;
 
-    private record Source(Script.Context context, String lang, String text) {}
+    private record Source(Script.Context context, String lang, String text) {
+        Source(Script inline) {
+            this(inline.getContext(), inline.getLang(), inline.getSource());
+        }
+    }
 
     private final LongFunction<ClusterState> state;
+    private final Consumer<TextWork> trial;
+    private final boolean checksSize;
+    private final LongAdder compilationsOfWorker = new LongAdder();
+    private final LongAdder evictionsOfWorker = new LongAdder();
     private final Cache<Source, CompiledScript> scripts = Caffeine.newBuilder()
             .maximumWeight(CACHE_BYTES)
             .<Source, CompiledScript>weigher(
@@ -52,7 +63,23 @@ public final class Scripts {
 
     /** @param state returns the cluster state, after a limited wait for the given version */
     public Scripts(LongFunction<ClusterState> state) {
+        this(state, _ -> {});
+    }
+
+    /** @param trial compiles new code in a worker first, and throws if that fails */
+    public Scripts(LongFunction<ClusterState> state, Consumer<TextWork> trial) {
+        this(state, trial, true);
+    }
+
+    private Scripts(LongFunction<ClusterState> state, Consumer<TextWork> trial, boolean checksSize) {
         this.state = state;
+        this.trial = trial;
+        this.checksSize = checksSize;
+    }
+
+    /** For a worker, which has no cluster state. It gets only {@link #resolved} scripts. */
+    public static Scripts ofResolved() {
+        return new Scripts(_ -> ClusterState.UNKNOWN, _ -> {}, false);
     }
 
     /** Fails with RESOURCE_NOT_FOUND if the state lacks the stored script or function. */
@@ -103,17 +130,39 @@ public final class Scripts {
 
     /** Resolves a stored script first. The result is cached by context, language and source. */
     public CompiledScript compile(Script script) {
-        if (!script.hasId()) {
+        Script inline = resolved(script);
+        return scripts.get(new Source(inline), source -> {
+            Sandbox.checkDeadline();
+            trial.accept(TextWork.newBuilder()
+                    .setCompileScript(inline.toBuilder().clearParams())
+                    .build());
+            return compile(source);
+        });
+    }
+
+    /** Checks the size of an inline script, or inlines a stored one. */
+    public Script resolved(Script script) {
+        if (checksSize && !script.hasId()) {
             checkSize(script.getSource(), state.apply(0));
         }
-        Script inline = inlined(script);
-        return scripts.get(new Source(inline.getContext(), inline.getLang(), inline.getSource()), Scripts::compile);
+        return inlined(script);
+    }
+
+    /** Compiles a resolved script and drops the result. Fails with SCRIPT or ILLEGAL_ARGUMENT. */
+    public static void check(Script script) {
+        var _ = compile(new Source(script));
+    }
+
+    /** Counts the compilations of the node's worker as those of the node. */
+    public void count(TextWorkResult result) {
+        compilationsOfWorker.add(result.getScriptCompilations());
+        evictionsOfWorker.add(result.getScriptEvictions());
     }
 
     /** Adds how many scripts the cache has compiled and evicted since the start. */
     public JvmAndHost.Builder addStats(JvmAndHost.Builder host) {
-        return host.setScriptCompilations(scripts.stats().loadSuccessCount())
-                .setScriptEvictions(scripts.stats().evictionCount());
+        return host.setScriptCompilations(scripts.stats().loadSuccessCount() + compilationsOfWorker.sum())
+                .setScriptEvictions(scripts.stats().evictionCount() + evictionsOfWorker.sum());
     }
 
     /** Compiles an inline script without the cache. Fails with SCRIPT or ILLEGAL_ARGUMENT. */
@@ -143,7 +192,10 @@ public final class Scripts {
 
     /** Compiles a stored WASM function, or takes it from the cache. Fails with RESOURCE_NOT_FOUND if unknown. */
     public WasmFunction function(Script script) {
-        return functions.get(stored(state.apply(script.getStateVersion()), script), WasmFunction::compile);
+        return functions.get(stored(state.apply(script.getStateVersion()), script), code -> {
+            trial.accept(TextWork.newBuilder().setCompileFunction(code).build());
+            return WasmFunction.compile(code);
+        });
     }
 
     /** Runs a script once, and returns its result as {@link PlainValues}. */

@@ -9,6 +9,7 @@ public enum CancelReason {
     DISCONNECT(ErrorCode.TASK_CANCELLED, "the client has closed the connection"),
     REQUESTED(ErrorCode.TASK_CANCELLED, "the task was cancelled"),
     DEADLINE(ErrorCode.TASK_CANCELLED, "the request has exceeded its time limit"),
+    CPU(ErrorCode.ILLEGAL_ARGUMENT, "the request takes longer than its limit of CPU time"),
     MEMORY(ErrorCode.CIRCUIT_BREAKING, "the request needs more memory than its worker has");
 
     private final ErrorCode code;

@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.common.Failure;
 import java.io.BufferedInputStream;
 import java.io.Closeable;
@@ -131,11 +132,22 @@ public final class FrameSocket implements AutoCloseable {
      * @throws SearchException the failure of the worker's handler, or CIRCUIT_BREAKING for a frame above the limit
      */
     public ByteString receive(int maxBytes) throws IOException {
+        return read(nextLength(), maxBytes);
+    }
+
+    /** Like {@link #receive(int)}. The account pays for the frame before it is read. */
+    public ByteString receive(MemoryAccount memory) throws IOException {
+        int length = nextLength();
+        memory.add(length, "<worker_result>");
+        return read(length, length);
+    }
+
+    private int nextLength() throws IOException {
         int length = in.readInt();
         if (length < 0) {
             throw new SearchException(Failure.parseFrom(read(-length, MAX_FAILURE_BYTES)));
         }
-        return read(length, maxBytes);
+        return length;
     }
 
     private ByteString read(int length, int maxBytes) throws IOException {

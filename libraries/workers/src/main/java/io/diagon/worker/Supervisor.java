@@ -18,6 +18,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -40,6 +41,9 @@ public final class Supervisor implements AutoCloseable {
     /** Each call has a thread in the worker. */
     private static final int MAX_CALLS = 640;
 
+    /** The classes, compiled code and stacks of a worker. */
+    private static final long BYTES_BESIDE_HEAP = 96 << 20;
+
     private final String name;
     private final WorkerCommand command;
     private final Slot shared;
@@ -53,6 +57,7 @@ public final class Supervisor implements AutoCloseable {
     private @Nullable Path directory;
     private int starts;
     private boolean keepsReady;
+    private LongConsumer memoryListener = _ -> {};
 
     /**
      * No process starts before the first call, or {@link #keepReady}.
@@ -65,6 +70,19 @@ public final class Supervisor implements AutoCloseable {
         this.command = command;
         this.shared = new Slot(heapBytes);
         this.quarantine = new Slot(quarantineHeapBytes);
+    }
+
+    /** The listener gets the bytes that the running workers may take, whenever one starts or ends. */
+    public synchronized void onMemoryChange(LongConsumer listener) {
+        memoryListener = listener;
+        reportMemory();
+    }
+
+    private void reportMemory() {
+        memoryListener.accept(Stream.of(shared, quarantine)
+                .filter(slot -> slot.worker != null)
+                .mapToLong(slot -> slot.heapBytes + BYTES_BESIDE_HEAP)
+                .sum());
     }
 
     /** Starts the shared worker now, and again after each end. Does not wait for it. */
@@ -179,6 +197,7 @@ public final class Supervisor implements AutoCloseable {
         }
         if (directory == null || !Files.isDirectory(directory)) {
             directory = Files.createTempDirectory("diagon-");
+            directory.toFile().deleteOnExit(); // if no worker runs then
         }
         return directory;
     }
@@ -219,6 +238,7 @@ public final class Supervisor implements AutoCloseable {
                             ErrorCode.WORKER_UNAVAILABLE, "a worker cannot start [" + name + "]: " + failure, failure);
                 }
                 worker = current;
+                reportMemory();
             }
             return current;
         }
@@ -256,6 +276,7 @@ public final class Supervisor implements AutoCloseable {
             worker = null;
             if (current != null) {
                 current.destroy();
+                reportMemory();
             }
         }
     }

@@ -33,6 +33,9 @@ final class Watchdog {
     /** For a cancelled task that neither computes nor reacts to an interrupt. */
     private static final long BLOCKED_NANOS = TimeUnit.MINUTES.toNanos(2);
 
+    /** The old generation has two thirds of the heap. Above that, each collection is a full one. */
+    private static final double EVICT_SHARE = 0.6;
+
     private static final double CANCEL_SHARE = 0.8;
     private static final double HALT_SHARE = 0.95;
     /** An owner who has allocated less of the heap cannot be the cause of its end. */
@@ -54,12 +57,18 @@ final class Watchdog {
             .filter(pool -> pool.getType() == MemoryType.HEAP)
             .toList();
     private long seenCollections;
+    private @Nullable Runnable evict;
+    private boolean hasJustEvicted;
     /** The largest allocator at the last reading. With a full heap, there is no room to find it. */
     private volatile @Nullable WorkerTask suspect;
 
     Watchdog(StatusFile status) {
         this.status = status;
         status.blame(0, 0, CancelReason.MEMORY); // loads the classes while there is room
+    }
+
+    void onLowMemory(Runnable action) {
+        evict = action;
     }
 
     void add(WorkerTask task) {
@@ -109,6 +118,8 @@ final class Watchdog {
             CancelReason reason = task.reason();
             if (reason == null && task.isLate()) {
                 task.cancel(CancelReason.DEADLINE);
+            } else if (reason == null && task.exceedsCpuLimit()) {
+                task.cancel(CancelReason.CPU);
             } else if (reason != null && task.nanosSinceCancel() > GRACE_NANOS) {
                 long cpu = cpuOfOwners.merge(task.ownerKey(), task.cpuNanosSinceCancel(), Long::sum);
                 if (cpu > GRACE_CPU_NANOS || task.nanosSinceCancel() > BLOCKED_NANOS) {
@@ -125,6 +136,12 @@ final class Watchdog {
         }
         seenCollections = fullCollector.getCollectionCount();
         double survived = survivedShare();
+        if (evict != null && survived > EVICT_SHARE && !hasJustEvicted) {
+            hasJustEvicted = true;
+            evict.run();
+            return; // the next collection shows whether a request holds the memory
+        }
+        hasJustEvicted = false;
         WorkerTask largest = suspect;
         if (survived > HALT_SHARE) {
             haltForMemory();

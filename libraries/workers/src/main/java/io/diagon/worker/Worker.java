@@ -68,6 +68,11 @@ public final class Worker {
         return Integer.parseInt(socket().getFileName().toString());
     }
 
+    /** Precedes {@link #serve}. The action empties the caches, before a request is blamed for a full heap. */
+    public void onLowMemory(Runnable evict) {
+        watchdog.onLowMemory(evict);
+    }
+
     /** Takes calls until the process ends. */
     public void serve(Handler handler) throws IOException {
         try (var _ = FrameSocket.listen(

@@ -1,31 +1,57 @@
 package io.diagon.worker;
 
+import io.diagon.memory.KernelThread;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Pattern;
-import org.jspecify.annotations.Nullable;
 
 /**
  * How a worker starts. It gets the JVM options of its node, apart from those for the heap, the collector and tools.
  *
- * @param classPath null: that of the node
  * @param mainClass calls {@link Worker#start}
+ * @param isPlain the worker gets no configuration and no secrets, and the node logs its output
  */
-public record WorkerCommand(@Nullable String classPath, String mainClass, List<String> arguments) {
+public record WorkerCommand(Class<?> mainClass, List<String> arguments, boolean isPlain) {
     private static final Pattern INHERITED = Pattern.compile(
             "-(D(?!com\\.sun\\.management)|ea|da|-add-|-enable-|-sun-|-patch-|Xlog:aot|XX:[+-]?(Unlock|Ignore|Tiered"
                     + "|Compile|AOTReplay|Archive|Abort|CreateCoredump|ErrorFile|ActiveProcessor|Bytecode"
                     + "|MetaspaceSize|\\w*Inline))");
 
+    /** Other properties and variables may hold passwords. */
+    private static final Pattern PLAIN_OPTIONS = Pattern.compile("-([^D]|D(java|jdk|user|file)\\.)");
+
+    private static final Pattern PLAIN_VARIABLES = Pattern.compile("PATH|LD_LIBRARY_PATH|LANG|LC_.*|TZ|MALLOC_.*");
+
+    /** A worker that acts as a part of its node. */
+    public static WorkerCommand of(Class<?> main) {
+        return new WorkerCommand(main, List.of(), false);
+    }
+
+    /** A worker that only computes results from its calls. */
+    public static WorkerCommand plain(Class<?> main, String... arguments) {
+        return new WorkerCommand(main, List.of(arguments), true);
+    }
+
+    boolean inheritsVariable(String name) {
+        return isPlain
+                ? PLAIN_VARIABLES.matcher(name).matches()
+                : !Set.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")
+                        .contains(name);
+    }
+
     List<String> words(Path socket, long heapBytes) {
-        List<String> words = new ArrayList<>(List.of("nice", "-n", "10"));
+        List<String> words = new ArrayList<>(List.of("nice", "-n", KernelThread.currentHasLowPriority() ? "0" : "10"));
         words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
-                .filter(option -> INHERITED.matcher(option).lookingAt()
-                        || (classPath == null && option.startsWith("-XX:AOTCache=")))
+                .filter(option -> INHERITED.matcher(option).lookingAt() || option.startsWith("-XX:AOTCache="))
+                .filter(option -> !isPlain || PLAIN_OPTIONS.matcher(option).lookingAt())
                 .forEach(words::add);
+        if (isPlain) {
+            words.add("-Dlogback.configurationFile=io/diagon/worker/logback.xml");
+        }
         words.addAll(List.of(
                 "-Xmx" + heapBytes,
                 "-Xms" + heapBytes / 4,
@@ -34,14 +60,14 @@ public record WorkerCommand(@Nullable String classPath, String mainClass, List<S
                 "--add-opens=java.base/java.nio=ALL-UNNAMED", // as in the manifest, which only -jar reads
                 "-D" + Worker.SOCKET_PROPERTY + '=' + socket,
                 "-cp",
-                classPath == null ? System.getProperty("java.class.path") : classPath));
+                System.getProperty("java.class.path")));
         boolean isInPackedJar = !ClassLoader.getSystemClassLoader().equals(WorkerCommand.class.getClassLoader());
         words.addAll(
-                classPath == null && isInPackedJar
+                isInPackedJar
                         ? List.of(
-                                "-Dloader.main=" + mainClass,
+                                "-Dloader.main=" + mainClass.getName(),
                                 "org.springframework.boot.loader.launch.PropertiesLauncher")
-                        : List.of(mainClass));
+                        : List.of(mainClass.getName()));
         words.addAll(arguments);
         return words;
     }

@@ -4,9 +4,9 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Set;
 import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingDeque;
@@ -14,9 +14,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** One life of a worker, as its node sees it. The worker ends when its input does. Thread-safe. */
 public final class WorkerProcess {
+    private static final Logger LOG = LoggerFactory.getLogger(WorkerProcess.class);
     private static final int MAX_IDLE_SOCKETS = 16;
     private static final Duration START_POLL = Duration.ofMillis(10);
     /** A process closes its sockets before it has returned its memory. */
@@ -44,20 +47,24 @@ public final class WorkerProcess {
         this.path = path;
         this.status = new StatusFile(path);
         ProcessBuilder builder = new ProcessBuilder(command.words(path, heapBytes)).redirectErrorStream(true);
-        builder.environment().keySet().removeAll(Set.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"));
+        builder.environment().keySet().removeIf(name -> !command.inheritsVariable(name));
         this.process = builder.start();
-        Thread.ofPlatform().name("worker-output").daemon().start(this::copyOutput);
+        Thread.ofPlatform().name("worker-output").daemon().start(() -> copyOutput(command.isPlain()));
     }
 
     /** Whole lines keep the logs of the processes apart. The buffer bounds a line. */
-    private void copyOutput() {
+    private void copyOutput(boolean toLog) {
         byte[] line = new byte[64 << 10];
         int length = 0;
         try (InputStream output = process.getInputStream()) {
             for (int next = output.read(); next >= 0; next = output.read()) {
                 line[length++] = (byte) next;
                 if (next == '\n' || length == line.length) {
-                    System.out.write(line, 0, length);
+                    if (toLog) {
+                        LOG.warn("worker [{}]: {}", pid(), new String(line, 0, length, StandardCharsets.UTF_8).strip());
+                    } else {
+                        System.out.write(line, 0, length);
+                    }
                     length = 0;
                 }
             }

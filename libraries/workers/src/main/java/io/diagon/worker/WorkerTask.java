@@ -31,6 +31,7 @@ public final class WorkerTask extends RequestScope {
     private long cancelNanos;
     private long cpuNanosAtCancel;
     private long cpuNanos;
+    private long maxCpuNanos = Long.MAX_VALUE;
     private long allocatedBytes;
 
     /** The counters of one thread at the last reading. */
@@ -121,6 +122,15 @@ public final class WorkerTask extends RequestScope {
         onCancel(cancel);
     }
 
+    /** Cancels the task after this much more CPU time, whatever the load of the machine. Replaces the last limit. */
+    public synchronized void limitCpu(long nanos) {
+        maxCpuNanos = cpuNanos + nanos;
+    }
+
+    synchronized boolean exceedsCpuLimit() {
+        return cpuNanos > maxCpuNanos;
+    }
+
     /** The action should make the work stop within a second. It may block. */
     public void onCancel(Runnable action) {
         var _ = cancelled.thenRunAsync(action, Thread::startVirtualThread);
@@ -140,6 +150,10 @@ public final class WorkerTask extends RequestScope {
     @Override
     public Throwable explain(Throwable failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof ExceptionInInitializerError
+                    && String.valueOf(cause.getMessage()).contains(OutOfMemoryError.class.getName())) {
+                watchdog.haltForMemory(); // a class stays unusable after its initializer has failed
+            }
             if (cause instanceof OutOfMemoryError) {
                 watchdog.onOutOfMemory(this);
                 return CancelReason.MEMORY.toException();

@@ -12,7 +12,6 @@ import io.diagon.memory.Ledger;
 import io.diagon.testing.Poll;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -27,7 +26,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 class SupervisorTest {
     private static final Duration LONG = Duration.ofMinutes(1);
-    private static final WorkerCommand COMMAND = new WorkerCommand(null, Child.class.getName(), List.of());
+    private static final WorkerCommand COMMAND = WorkerCommand.of(Child.class);
 
     private final Supervisor supervisor = new Supervisor("test", COMMAND, 64 << 20, 32 << 20, new Ledger());
 

@@ -1,6 +1,7 @@
 package io.diagon.master.allocation;
 
 import io.diagon.cluster.Uploads;
+import io.diagon.error.ErrorCode;
 import io.diagon.protocol.cluster.AllocationDecision;
 import io.diagon.protocol.cluster.AllocationDecision.Verdict;
 import io.diagon.protocol.cluster.Node;
@@ -124,6 +125,8 @@ final class AllocationDeciders {
             if (failures >= maxRetries
                     && isDue
                     && (!copy.getPrimary()
+                            // Memory and workers come back by themselves.
+                            || copy.getUnassignedDetails().startsWith(ErrorCode.CIRCUIT_BREAKING.type())
                             || Uploads.isIdle(index.metadata(), copy.getShard())
                             || (index.isNewPrimary(copy) && !index.metadata().hasRecoverySource()))
                     && copy.getState() == ShardRouting.State.UNASSIGNED) {

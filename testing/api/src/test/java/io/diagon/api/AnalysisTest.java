@@ -22,8 +22,9 @@ class AnalysisTest extends SharedClusterTest {
 
     private static void write(String name, String text) throws IOException {
         Path dictionaries = SharedCluster.directory().resolve("dictionaries");
-        NativeTexts.LIBRARY.setDirectory(
-                dictionaries); // all clusters of this process share it, and the last one to start has set it
+        // All clusters of this process share the library, and the last one to start has set its directories.
+        NativeTexts.LIBRARY.setDirectories(
+                dictionaries, Files.createTempDirectory(SharedCluster.directory(), "copies"));
         Path file = dictionaries.resolve(name);
         Files.createDirectories(file.getParent());
         Files.writeString(file, text);

@@ -129,14 +129,22 @@ public final class LocalCluster implements AutoCloseable {
      * them.
      */
     public static LocalCluster startLikeTheChart() {
+        return startLikeTheChart("");
+    }
+
+    /** @param jvmOptions of the data node and the coordinator */
+    public static LocalCluster startLikeTheChart(String jvmOptions) {
         return new LocalCluster(
                 Directories.create(),
                 Map.of(
-                        "DIAGON_MASTER_OPTS", "-Xmx307m" + ASSERTIONS,
+                        "DIAGON_MASTER_OPTS",
+                        "-Xmx307m" + ASSERTIONS,
                         "DIAGON_DATA_NODE_OPTS",
-                                "-Xmx256m -Ddiagon.native-memory.limit-bytes=" + (384 << 20)
-                                        + " -Ddiagon.native-memory.process-limit-bytes=" + (921 << 20) + ASSERTIONS,
-                        "DIAGON_COORDINATOR_OPTS", "-Xmx256m" + ASSERTIONS),
+                        "-Xmx256m -Ddiagon.native-memory.limit-bytes=" + (384 << 20)
+                                + " -Ddiagon.native-memory.process-limit-bytes=" + (921 << 20) + ASSERTIONS + ' '
+                                + jvmOptions,
+                        "DIAGON_COORDINATOR_OPTS",
+                        "-Xmx256m" + ASSERTIONS + ' ' + jvmOptions),
                 List.of("--secure", "--data-nodes", "1"));
     }
 

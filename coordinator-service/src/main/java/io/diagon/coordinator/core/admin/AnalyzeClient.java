@@ -11,6 +11,7 @@ import io.diagon.coordinator.core.cluster.RequestFingerprint;
 import io.diagon.coordinator.core.cluster.TrackedRequest;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.CurrentUser;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
@@ -86,8 +87,10 @@ public final class AnalyzeClient {
     }
 
     private static Map<Node, NodeAnalyzeRequest> toDataNodes(ClusterState state, AnalyzeRequest request) {
-        NodeAnalyzeRequest call =
-                NodeAnalyzeRequest.newBuilder().setRequest(request).build();
+        NodeAnalyzeRequest call = NodeAnalyzeRequest.newBuilder()
+                .setRequest(request)
+                .setUser(CurrentUser.name())
+                .build();
         return Maps.toMap(state.nodesWith(NodeRole.DATA), _ -> call);
     }
 
@@ -101,6 +104,7 @@ public final class AnalyzeClient {
                         node,
                         NodeAnalyzeRequest.newBuilder()
                                 .setRequest(request)
+                                .setUser(CurrentUser.name())
                                 .setShard(ShardKey.id(index, copy.getShard()))
                                 .build());
             }

@@ -14,6 +14,7 @@ import io.diagon.datanode.storage.shard.ShardRegistry;
 import io.diagon.datanode.storage.shard.ShardSettings;
 import io.diagon.engine.NativeTexts;
 import io.diagon.error.GrpcFailures;
+import io.diagon.memory.CurrentUser;
 import io.diagon.metrics.HotThreads;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.shard.AnalyzeResponse;
@@ -192,10 +193,14 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
     public void analyze(NodeAnalyzeRequest request, StreamObserver<AnalyzeResponse> observer) {
         Calls.answer(
                 observer,
-                () -> pools.analyze()
-                        .call(() -> request.hasShard()
-                                ? shards.get(request.getShard()).engine().analyze(request.getRequest())
-                                : engines.analyze(request.getRequest())));
+                () -> CurrentUser.call(
+                        request.getUser(),
+                        () -> pools.analyze()
+                                .call(() -> request.hasShard()
+                                        ? shards.get(request.getShard())
+                                                .engine()
+                                                .analyze(request.getRequest())
+                                        : engines.analyze(request.getRequest()))));
     }
 
     @Override

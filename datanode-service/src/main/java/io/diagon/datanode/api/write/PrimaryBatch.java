@@ -31,7 +31,6 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -259,9 +258,9 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
             }
             current.add(readsDocument(operation) ? documents.next() : GetResponse.Document.getDefaultInstance());
         }
-        List<@Nullable WriteOperation> translated = translateAll(from, current);
+
         for (int i = 0; i < current.size(); i++) {
-            WriteOperation write = translated.get(i);
+            WriteOperation write = translate(from + i, current.subList(i, current.size()));
             if (write != null) {
                 addDiff(from + i, current.get(i), write);
                 positions.add(from + i);
@@ -272,30 +271,6 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
             write(positions, batch);
         }
         return from + current.size();
-    }
-
-    /** Returns the write of each operation from a position on; null if the operation has its result already. */
-    private List<@Nullable WriteOperation> translateAll(int from, List<GetResponse.Document> current) {
-        List<@Nullable WriteOperation> done = new ArrayList<>(current.size());
-        BooleanSupplier nextHasScript = () -> done.size() < current.size()
-                && operations.get(from + done.size()).getUpdate().hasScript();
-        Runnable translateNext = () -> done.add(translate(from + done.size(), current.get(done.size())));
-        while (done.size() < current.size()) {
-            if (!nextHasScript.getAsBoolean()) {
-                translateNext.run();
-                continue;
-            }
-            try {
-                updates.onScriptThread(() -> {
-                    translateNext.run();
-                    return nextHasScript.getAsBoolean();
-                });
-            } catch (SearchException failure) {
-                results[from + done.size()] = DynamicMappingWriter.failed(failure.toFailure());
-                done.add(null);
-            }
-        }
-        return done;
     }
 
     private static boolean isUpdate(WriteOperation operation) {
@@ -340,16 +315,19 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
         return request;
     }
 
-    private @Nullable WriteOperation translate(int position, GetResponse.Document current) {
+    /** Returns null if the operation has its result already. The documents begin with its own. */
+    private @Nullable WriteOperation translate(int position, List<GetResponse.Document> current) {
         if (!isUpdate(operations.get(position))) {
             return operations.get(position);
         }
         Update update = operations.get(position).getUpdate();
         try (RequestMemory tree = breaker.open()) {
             Supplier<UpdateTranslator.Translation> work =
-                    () -> updates.translate(operations.get(position), current, tree);
+                    () -> updates.translate(operations.subList(position, operations.size()), current, tree);
             boolean isLongMerge = !update.hasScript()
-                    && current.getSource().size() + update.getPartialDocument().size() > MAX_INLINE_MERGE_BYTES;
+                    && current.getFirst().getSource().size()
+                                    + update.getPartialDocument().size()
+                            > MAX_INLINE_MERGE_BYTES;
             return switch (isLongMerge ? pool.call(work) : work.get()) {
                 case UpdateTranslator.Write write -> {
                     // The source counts twice: the log or the response has a copy.

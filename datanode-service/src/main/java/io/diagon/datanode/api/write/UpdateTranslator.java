@@ -2,20 +2,16 @@ package io.diagon.datanode.api.write;
 
 import com.google.protobuf.ByteString;
 import io.diagon.datanode.base.admission.ScriptPool;
-import io.diagon.datanode.base.admission.WorkerPool;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
+import io.diagon.protocol.worker.TextWorkResult.Updated;
 import io.diagon.protocol.write.GetResponse;
 import io.diagon.protocol.write.Update;
 import io.diagon.protocol.write.WriteOperation;
 import io.diagon.protocol.write.WriteResult;
-import io.diagon.script.UpdateScript;
-import io.diagon.script.sandbox.Sandbox;
-import java.time.Duration;
-import java.util.Map;
-import java.util.function.BooleanSupplier;
-import org.jspecify.annotations.Nullable;
+import java.util.List;
+import java.util.function.Supplier;
 
 /**
  * Turns an update into an index operation that only succeeds on the document it was made from, into a delete or into a
@@ -23,20 +19,11 @@ import org.jspecify.annotations.Nullable;
  */
 final class UpdateTranslator {
     private static final JsonMerge MERGE = new JsonMerge();
-    /** Other writes to the shard wait for the scripts of a request. */
-    private static final Duration MAX_SCRIPT_TIME = Duration.ofSeconds(30);
 
-    private static final Duration TURN = Duration.ofMillis(10);
-
-    private final WorkerPool scriptThreads;
-    private final UpdateScript scripts;
-    private final BooleanSupplier isOverdue = Sandbox.after(MAX_SCRIPT_TIME);
-    private final String index;
+    private final ScriptedUpdateCalls scripts;
 
     UpdateTranslator(ScriptPool pool, String index) {
-        this.scriptThreads = pool.threads();
-        this.scripts = new UpdateScript(pool.scripts());
-        this.index = index;
+        this.scripts = new ScriptedUpdateCalls(pool, index);
     }
 
     /** The result of the translation. */
@@ -48,44 +35,37 @@ final class UpdateTranslator {
     record Finished(WriteResult result) implements Translation {}
 
     /**
-     * Calls the step on a thread for scripts until it returns false, or until the scripts of other shards get their
-     * turn. A change of threads takes longer than most scripts.
+     * Translates the first operation. The scripts of the next ones may share its call of the worker.
      *
-     * @throws SearchException REJECTED_EXECUTION before the first step
+     * @param current the documents of the first operations
+     * @param memory pays for the trees of a merge
      */
-    void onScriptThread(BooleanSupplier step) {
-        scriptThreads.run(() -> {
-            BooleanSupplier isTurnOver = Sandbox.after(TURN);
-            boolean hasMore;
-            do {
-                hasMore = step.getAsBoolean();
-            } while (hasMore && !isTurnOver.getAsBoolean());
-        });
+    Translation translate(List<WriteOperation> operations, List<GetResponse.Document> current, MemoryAccount memory) {
+        Supplier<Updated> script = () -> scripts.run(operations, current);
+        return current.getFirst().getFound()
+                ? change(operations.getFirst(), current.getFirst(), script, memory)
+                : insert(operations.getFirst(), script);
     }
 
-    /**
-     * An update with a script needs {@link #onScriptThread}.
-     *
-     * @param memory pays for the trees of a merge; a script has the limits of its sandbox
-     */
-    Translation translate(WriteOperation operation, GetResponse.Document current, MemoryAccount memory) {
-        return current.getFound() ? change(operation, current, memory) : insert(operation);
+    static ByteString upsertOf(Update update) {
+        return update.getDocAsUpsert() && !update.getPartialDocument().isEmpty()
+                ? update.getPartialDocument()
+                : update.getUpsert();
     }
 
-    private Translation insert(WriteOperation operation) {
+    static String routingOf(WriteOperation operation, GetResponse.Document current) {
+        return operation.getRouting().isEmpty() ? current.getRouting() : operation.getRouting();
+    }
+
+    private static Translation insert(WriteOperation operation, Supplier<Updated> script) {
         Update update = operation.getUpdate();
-        boolean docAsUpsert =
-                update.getDocAsUpsert() && !update.getPartialDocument().isEmpty();
-        ByteString source = docAsUpsert ? update.getPartialDocument() : update.getUpsert();
+        ByteString source = upsertOf(update);
         if (source.isEmpty() || operation.hasIfSeqNo()) {
             throw new SearchException(ErrorCode.DOCUMENT_MISSING, "[" + operation.getId() + "]: document missing");
         }
         if (update.hasScript() && update.getScriptedUpsert()) {
-            UpdateScript.Result result = run(
-                    operation,
-                    UpdateScript.ctx("create", index, operation.getId(), operation.getRouting(), -1),
-                    source);
-            if (!result.text("op").equals("create")) {
+            Updated result = script.get();
+            if (!result.getOp().equals("create")) {
                 return new Finished(unchanged(
                         update,
                         GetResponse.Document.newBuilder()
@@ -93,7 +73,7 @@ final class UpdateTranslator {
                                 .setSeqNo(-2)
                                 .build()));
             }
-            source = result.source();
+            source = result.getSource();
         }
         return new Write(WriteOperation.newBuilder()
                 .setType(WriteOperation.Type.CREATE)
@@ -103,7 +83,8 @@ final class UpdateTranslator {
                 .build());
     }
 
-    private Translation change(WriteOperation operation, GetResponse.Document current, MemoryAccount memory) {
+    private static Translation change(
+            WriteOperation operation, GetResponse.Document current, Supplier<Updated> script, MemoryAccount memory) {
         Update update = operation.getUpdate();
         requireExpected(operation, current);
         if (current.getSource().isEmpty()) {
@@ -113,16 +94,13 @@ final class UpdateTranslator {
         WriteOperation.Builder write = WriteOperation.newBuilder()
                 .setType(WriteOperation.Type.INDEX)
                 .setId(operation.getId())
-                .setRouting(operation.getRouting().isEmpty() ? current.getRouting() : operation.getRouting())
+                .setRouting(routingOf(operation, current))
                 .setIfSeqNo(current.getSeqNo())
                 .setIfPrimaryTerm(current.getPrimaryTerm());
         if (update.hasScript()) {
-            UpdateScript.Result result = run(
-                    operation,
-                    UpdateScript.ctx("index", index, write.getId(), write.getRouting(), current.getVersion()),
-                    current.getSource());
-            return switch (result.text("op")) {
-                case "index" -> new Write(write.setSource(result.source()).build());
+            Updated result = script.get();
+            return switch (result.getOp()) {
+                case "index" -> new Write(write.setSource(result.getSource()).build());
                 case "delete" ->
                     new Write(write.setType(WriteOperation.Type.DELETE).build());
                 default -> new Finished(unchanged(update, current));
@@ -136,15 +114,6 @@ final class UpdateTranslator {
             merged = current.getSource();
         }
         return new Write(write.setSource(merged).build());
-    }
-
-    private UpdateScript.Result run(WriteOperation operation, Map<String, @Nullable Object> ctx, ByteString source) {
-        try {
-            return Sandbox.until(
-                    isOverdue, () -> scripts.run(operation.getUpdate().getScript(), ctx, source));
-        } catch (SearchException failure) {
-            throw SearchException.causedBy(failure, ErrorCode.ILLEGAL_ARGUMENT, "failed to execute script");
-        }
     }
 
     private static void requireExpected(WriteOperation operation, GetResponse.Document current) {

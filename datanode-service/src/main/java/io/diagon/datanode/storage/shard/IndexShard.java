@@ -10,7 +10,6 @@ import io.diagon.error.SearchException;
 import io.diagon.index.IndexRevision;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.common.ShardId;
-import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.shard.CorruptionMarker;
 import io.diagon.protocol.shard.EngineStats;
@@ -46,6 +45,7 @@ public final class IndexShard {
     private final ShardCounters counters = new ShardCounters();
     private final RefreshListeners refreshListeners = new RefreshListeners();
     private final ShardLifecycle lifecycle;
+    private final EngineDefinition definition;
     private final ReplicationState replicationState;
     private final ReplicaView replicaView = new ReplicaView(this);
     private final RemoteState remote = new RemoteState(this);
@@ -61,9 +61,6 @@ public final class IndexShard {
     private volatile boolean isRefusedByMarker;
     private volatile @Nullable OpenedShard opened;
     private volatile CompletableFuture<Void> wiped = CompletableFuture.completedFuture(null);
-    private volatile AnalysisSettings appliedAnalysis;
-    private volatile IndexMapping engineMapping;
-    private volatile IndexMapping appliedMapping;
 
     private volatile ShardObserver observer = ShardObserver.NONE;
     private volatile EngineStats recentStats = EngineStats.getDefaultInstance();
@@ -81,9 +78,7 @@ public final class IndexShard {
         this.replicationState = new ReplicationState(id, store, assignment);
         this.settings = ShardSettings.of(index);
         this.appliedIndex = index;
-        this.appliedAnalysis = index.getAnalysis();
-        this.engineMapping = ShardSettings.engineMapping(index);
-        this.appliedMapping = engineMapping;
+        this.definition = new EngineDefinition(index, lifecycle);
         this.recovery = recovery;
         this.failureListener = failureListener;
         lifecycle.onClose(replicationState.globalCheckpoint()::close);
@@ -146,25 +141,13 @@ public final class IndexShard {
     public void update(IndexMetadata index, ShardAssignment wanted) {
         if (!index.equals(appliedIndex)) {
             settings = ShardSettings.of(index);
-            engineMapping = ShardSettings.engineMapping(index);
+            definition.set(index);
             appliedIndex = index;
         }
         if (!wanted.equals(assignment()) && !assignment().isPromotedBy(wanted)) {
             assign(wanted);
         }
-        OpenedShard open = opened;
-        boolean newer = index.getMapping().getVersion() > lifecycle.mappingVersion();
-        IndexMapping mapping = engineMapping;
-        if (open != null && !lifecycle.state().isClosedOrFailed() && (newer || !mapping.equals(appliedMapping))) {
-            if (!index.getAnalysis().equals(appliedAnalysis)) {
-                open.engine().applyAnalysis(index.getAnalysis()); // first, because the mapping may need it
-                appliedAnalysis = index.getAnalysis();
-            }
-            open.engine().applyMapping(mapping);
-            appliedMapping = mapping;
-            lifecycle.mappingApplied(index.getMapping().getVersion());
-        }
-        lifecycle.revisionApplied(IndexRevision.of(index));
+        definition.applySoon(opened);
     }
 
     /** Waits for the batch that is being applied. Later ones see the write blocks that this node knows now. */
@@ -224,6 +207,7 @@ public final class IndexShard {
                 source.fetchIfNeeded(this, open.engine().describe(), store.incoming(key()))
                         .ifPresent(uploaded -> open.maintenance().install(0, uploaded));
             }
+            definition.applyNow(open);
             open.maintenance().withoutCommits(new LogReplay(this, open, writes)::run);
             becomePrimary(wanted);
             open.maintenance().written();

@@ -3,6 +3,7 @@ package io.diagon.datanode.storage.shard;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.TextFormat;
+import io.diagon.logging.LogValues;
 import io.diagon.protocol.node.NodeQueryRequest;
 import io.diagon.protocol.node.SlowLogEntries;
 import io.diagon.protocol.search.ShardSearchRequest;
@@ -10,11 +11,15 @@ import io.diagon.protocol.write.WriteOperation;
 import io.diagon.settings.IndexSettings;
 import io.diagon.settings.SlowLogThresholds;
 import io.diagon.tracing.Trace;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.helpers.MessageFormatter;
 
 /**
  * Logs the queries, fetches and writes of a shard that take longer than its index allows. The loggers have the names of
@@ -57,8 +62,9 @@ public final class SlowLog {
                         shard,
                         trace,
                         nanos,
-                        "source[" + request.getSource().toStringUtf8() + "], shard_search["
-                                + describe(request.getShardSearchRequest()) + "]"));
+                        "source[{}], shard_search[{}]",
+                        request.getSource(),
+                        describe(request.getShardSearchRequest())));
     }
 
     /** Logs only if the duration passes a fetch threshold of the index. */
@@ -67,7 +73,7 @@ public final class SlowLog {
                 .slowLog()
                 .fetch()
                 .level(nanos)
-                .ifPresent(level -> log(FETCH, level, shard, trace, nanos, "documents[" + documents + "]"));
+                .ifPresent(level -> log(FETCH, level, shard, trace, nanos, "documents[{}]", documents));
     }
 
     /** @param nanosEach the engine writes a batch at once, so each operation has an equal share of its time */
@@ -76,16 +82,17 @@ public final class SlowLog {
         settings.index().level(nanosEach).ifPresent(level -> {
             for (WriteOperation operation : batch) {
                 ByteString source = operation.getSource();
-                String start = source.substring(0, Math.min(source.size(), settings.sourceBytes()))
-                        .toStringUtf8();
+                ByteString start = source.substring(0, Math.min(source.size(), settings.sourceBytes()));
                 log(
                         INDEX,
                         level,
                         shard,
                         trace,
                         nanosEach,
-                        "id[" + operation.getId() + "], routing[" + operation.getRouting() + "], source[" + start
-                                + "]");
+                        "id[{}], routing[{}], source[{}]",
+                        operation.getId(),
+                        operation.getRouting(),
+                        start);
             }
         });
     }
@@ -104,17 +111,19 @@ public final class SlowLog {
         }
     }
 
-    /** Line breaks are removed, so that a document can not forge a line. */
-    private static void log(Logger logger, String level, IndexShard shard, Trace trace, long nanos, String details) {
+    private static void log(
+            Logger logger, String level, IndexShard shard, Trace trace, long nanos, String format, Object... values) {
         String ids = (trace.opaqueId().isEmpty() ? "" : ", opaque_id[" + trace.opaqueId() + "]")
                 + (trace.id().isEmpty() ? "" : ", trace_id[" + trace.id() + "]");
-        logger.warn(
-                "[{}][{}] level[{}], took_millis[{}], {}",
-                shard.id().getIndexName(),
-                shard.id().getNumber(),
-                level,
-                TimeUnit.NANOSECONDS.toMillis(nanos),
-                (details + ids).replace('\n', ' ').replace('\r', ' '));
+        List<Object> arguments = new ArrayList<>(List.of(
+                shard.id().getIndexName(), shard.id().getNumber(), level, TimeUnit.NANOSECONDS.toMillis(nanos)));
+        Collections.addAll(arguments, values);
+        arguments.add(ids);
+        logger.warn("[{}][{}] level[{}], took_millis[{}], " + format + "{}", arguments.toArray());
+        String details = logger.equals(INDEX)
+                ? ""
+                : MessageFormatter.basicArrayFormat(
+                        format, Arrays.stream(values).map(LogValues::text).toArray());
         shard.observer()
                 .slow(SlowLogEntries.Entry.newBuilder()
                         .setMillis(System.currentTimeMillis())
@@ -122,10 +131,7 @@ public final class SlowLog {
                         .setLevel(level)
                         .setShard(shard.id())
                         .setTookNanos(nanos)
-                        .setDetails(
-                                logger.equals(INDEX)
-                                        ? ""
-                                        : details.substring(0, Math.min(details.length(), MAX_KEPT_LENGTH)))
+                        .setDetails(details.substring(0, Math.min(details.length(), MAX_KEPT_LENGTH)))
                         .setOpaqueId(trace.opaqueId())
                         .setTraceId(trace.id())
                         .build());

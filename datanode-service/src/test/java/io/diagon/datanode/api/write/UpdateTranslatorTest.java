@@ -16,6 +16,7 @@ import io.diagon.protocol.write.Update;
 import io.diagon.protocol.write.WriteOperation;
 import io.diagon.protocol.write.WriteResult;
 import io.diagon.script.Scripts;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class UpdateTranslatorTest {
@@ -50,7 +51,7 @@ class UpdateTranslatorTest {
     void updateWithoutChangesIsANoop() {
         Update.Builder same = Update.newBuilder().setPartialDocument(json("{\"a\":1}"));
 
-        assertThat(translator.translate(update(same), PRESENT, MemoryAccount.ofDefinition()))
+        assertThat(translator.translate(List.of(update(same)), List.of(PRESENT), MemoryAccount.ofDefinition()))
                 .isInstanceOfSatisfying(UpdateTranslator.Finished.class, finished -> {
                     assertThat(finished.result().getOutcome()).isEqualTo(WriteResult.Outcome.NOOP);
                     assertThat(finished.result().getVersion()).isEqualTo(3);
@@ -90,13 +91,15 @@ class UpdateTranslatorTest {
     }
 
     private void assertFails(ErrorCode code, WriteOperation operation, GetResponse.Document current) {
-        assertThatThrownBy(() -> translator.translate(operation, current, MemoryAccount.ofDefinition()))
+        assertThatThrownBy(
+                        () -> translator.translate(List.of(operation), List.of(current), MemoryAccount.ofDefinition()))
                 .isInstanceOfSatisfying(
                         SearchException.class, e -> assertThat(e.code()).isEqualTo(code));
     }
 
     private WriteOperation written(WriteOperation operation, GetResponse.Document current) {
-        return ((UpdateTranslator.Write) translator.translate(operation, current, MemoryAccount.ofDefinition()))
+        return ((UpdateTranslator.Write)
+                        translator.translate(List.of(operation), List.of(current), MemoryAccount.ofDefinition()))
                 .operation();
     }
 

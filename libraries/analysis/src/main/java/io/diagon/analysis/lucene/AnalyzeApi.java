@@ -1,7 +1,6 @@
 package io.diagon.analysis.lucene;
 
 import com.google.protobuf.ByteString;
-import io.diagon.analysis.meter.Meter;
 import io.diagon.protocol.mapping.AnalysisComponent;
 import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.shard.AnalyzeRequest;
@@ -38,10 +37,6 @@ final class AnalyzeApi {
 
     AnalyzeApi(AnalyzeRequest request) {
         this.request = request;
-    }
-
-    boolean hasOwnChain() {
-        return !request.getTokenizer().isEmpty() || request.getFiltersCount() + request.getCharFiltersCount() > 0;
     }
 
     /** A chain without a tokenizer is a normalizer. */
@@ -160,7 +155,7 @@ final class AnalyzeApi {
     }
 
     private void count(int bytes) {
-        Meter.call();
+
         responseBytes += bytes;
         if (responseBytes > MAX_RESPONSE_BYTES) {
             throw new IllegalArgumentException(

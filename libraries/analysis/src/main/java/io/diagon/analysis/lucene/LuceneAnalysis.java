@@ -1,18 +1,17 @@
 package io.diagon.analysis.lucene;
 
+import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
-import io.diagon.analysis.IndexAnalysis;
-import io.diagon.analysis.meter.Meter;
-import io.diagon.error.SearchException;
 import io.diagon.protocol.mapping.AnalysisSettings;
+import io.diagon.protocol.shard.AnalyzeRequest;
 import io.diagon.protocol.shard.AnalyzeResponse;
 import io.diagon.protocol.text.AnalyzerName;
 import io.diagon.protocol.text.TextRequest;
 import io.diagon.protocol.text.TextResponse;
 import io.diagon.protocol.text.Tokens;
+import io.diagon.protocol.worker.AnalyzerDefinition;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -28,45 +27,48 @@ import org.opensearch.index.analysis.LowercaseNormalizer;
 import org.opensearch.index.analysis.NamedAnalyzer;
 import org.opensearch.lucene.analysis.miscellaneous.DisableGraphAttribute;
 
-/** The analyzers that OpenSearch builds for the settings of an index. */
-public final class LuceneAnalysis implements IndexAnalysis {
+/**
+ * The analyzers that OpenSearch builds for the settings of an index. The methods throw any exception for invalid
+ * definitions and texts. An instance holds only heap, so nobody closes it. Thread-safe.
+ */
+public final class LuceneAnalysis {
     private static final int POSITION_INCREMENT_GAP = 100;
-    /** A response ends after the text that reaches this size. */
-    private static final int RESPONSE_BYTES = 4 << 20;
 
-    public static final class Factory implements IndexAnalysis.Factory {
-        /** Initializes the classes of OpenSearch that look for service providers. */
-        public Factory() {
-            Objects.requireNonNull(Components.BUILT_IN);
-        }
-
-        @Override
-        public IndexAnalysis create(AnalysisSettings settings, Path directory) throws IOException {
-            return new LuceneAnalysis(settings, directory);
-        }
+    static {
+        ClassLoader loader = LuceneAnalysis.class.getClassLoader();
+        // OpenSearch runs without assertions, and users can violate some.
+        List.of("org.apache.lucene", "org.opensearch", "com.ibm.icu")
+                .forEach(name -> loader.setPackageAssertionStatus(name, false));
+        // OpenSearch looks for service providers, and a thread of the engine has no class loader for that.
+        Thread.currentThread().setContextClassLoader(loader);
+        Objects.requireNonNull(Components.BUILT_IN);
     }
 
     private final AnalysisSettings settings;
-    private final Path directory;
     /** Null if the settings define nothing. */
     private final @Nullable IndexAnalyzers defined;
-    /** A reload replaces the updateable ones. */
+
     private final Map<AnalyzerName, NamedAnalyzer> analyzers = new ConcurrentHashMap<>();
 
-    private LuceneAnalysis(AnalysisSettings settings, Path directory) throws IOException {
-        this.settings = settings;
-        this.directory = directory;
+    public LuceneAnalysis(AnalyzerDefinition definition) throws IOException {
+        this.settings = definition.getSettings();
         boolean isEmpty = settings.toBuilder()
                         .clearMaxNgramDiff()
                         .clearMaxShingleDiff()
                         .build()
                         .getSerializedSize()
                 == 0;
-        this.defined = isEmpty ? null : build();
+        this.defined = isEmpty ? null : build(definition.getDirectory());
+        if (!updateable().isEmpty() && !definition.getDirectoryOfUpdateable().equals(definition.getDirectory())) {
+            IndexAnalyzers reloaded = build(definition.getDirectoryOfUpdateable());
+            updateable()
+                    .forEach(name -> analyzers.put(
+                            AnalyzerName.newBuilder().setName(name).build(), reloaded.get(name)));
+        }
     }
 
-    private IndexAnalyzers build() throws IOException {
-        return Components.namedBy(settings, directory).build(Components.indexSettings(settings, settings));
+    private IndexAnalyzers build(String directory) throws IOException {
+        return Components.namedBy(settings, Path.of(directory)).build(Components.indexSettings(settings, settings));
     }
 
     private @Nullable NamedAnalyzer find(AnalyzerName name) throws IOException {
@@ -115,10 +117,10 @@ public final class LuceneAnalysis implements IndexAnalysis {
         return name.getShingleSize() > 1 || name.getMaxPrefix() > 0;
     }
 
-    @Override
-    public TextResponse describe(TextRequest request) throws IOException {
+    /** Also loads the classes and dictionaries of the analyzer. */
+    public TextResponse describe(AnalyzerName name) throws IOException {
         TextResponse.Builder response = TextResponse.newBuilder();
-        NamedAnalyzer analyzer = find(request.getDescribe());
+        NamedAnalyzer analyzer = find(name);
         if (analyzer != null) {
             try (TokenStream tokens = analyzer.tokenStream("", "")) {
                 tokens.reset();
@@ -131,48 +133,32 @@ public final class LuceneAnalysis implements IndexAnalysis {
         return response.build();
     }
 
-    @Override
-    public TextResponse tokenize(TextRequest request) {
-        Meter meter = new Meter(request.getSlowNanos(), request.getAcknowledged());
-        TextResponse.Builder response = TextResponse.newBuilder();
-        if (request.hasNormalize()) {
-            TextRequest.Text text = request.getNormalize();
-            BytesRef term =
-                    meter.forText(text.getText().size(), () -> analyzerOf(text).normalize("", stringOf(text)));
-            response.setNormalized(ByteString.copyFrom(term.bytes, term.offset, term.length));
-        }
-        TokenWriter writer = new TokenWriter();
-        long bytes = 0;
-        for (TextRequest.Text text : request.getTokenize().getTextsList()) {
-            Tokens tokens;
-            try {
-                tokens = meter.forText(text.getText().size(), () -> writer.write(analyzerOf(text), stringOf(text)));
-            } catch (SearchException failed) {
-                tokens = Tokens.newBuilder().setFailure(failed.toFailure()).build();
-            }
-            response.addTokens(tokens);
-            bytes += tokens.getEncoded().size();
-            if (bytes >= RESPONSE_BYTES) {
-                break;
-            }
-        }
-        return response.setSlowNanos(meter.slowNanos()).build();
+    /** Whether the analyzer has been used before. */
+    public boolean isLoaded(AnalyzerName name) {
+        return analyzers.containsKey(name);
+    }
+
+    /** Applies only the filters that suit a part of a term. */
+    public ByteString normalize(TextRequest.Text text) throws IOException {
+        BytesRef term = analyzerOf(text).normalize("", text.getText().toStringUtf8());
+        return ByteString.copyFrom(term.bytes, term.offset, term.length);
+    }
+
+    /** The writer lends its buffer. */
+    public Tokens tokenize(TextRequest.Text text, TokenWriter writer) throws IOException {
+        return writer.write(analyzerOf(text), text.getText().toStringUtf8());
     }
 
     private NamedAnalyzer analyzerOf(TextRequest.Text text) throws IOException {
         return Objects.requireNonNull(find(text.getAnalyzer()));
     }
 
-    private static String stringOf(TextRequest.Text text) {
-        Meter.allocate(text.getText().size(), Character.BYTES);
-        return text.getText().toStringUtf8();
-    }
-
-    @Override
-    public AnalyzeResponse analyze(TextRequest request) throws IOException {
+    /** @param directory has the files that the request names */
+    public AnalyzeResponse analyze(TextRequest request, Path directory) throws IOException {
         boolean hasIndex = request.getAnalysis() != 0;
         AnalyzeApi api = new AnalyzeApi(request.getAnalyze());
-        if (api.hasOwnChain()) {
+        AnalyzeRequest asked = request.getAnalyze();
+        if (!asked.getTokenizer().isEmpty() || asked.getFiltersCount() + asked.getCharFiltersCount() > 0) {
             return api.analyzeWithOwnChain(
                     Components.all(directory),
                     hasIndex
@@ -197,29 +183,15 @@ public final class LuceneAnalysis implements IndexAnalysis {
         return api.analyze(normalizer);
     }
 
-    @Override
-    public synchronized List<String> reload() throws IOException {
-        List<String> names = new ArrayList<>();
-        if (defined != null && defined.getAnalyzers().values().stream().anyMatch(LuceneAnalysis::isUpdateable)) {
-            build().getAnalyzers().forEach((name, analyzer) -> {
-                if (isUpdateable(analyzer)) {
-                    analyzers.put(AnalyzerName.newBuilder().setName(name).build(), analyzer);
-                    names.add(name);
-                }
-            });
-            analyzers.keySet().removeIf(name -> isDerived(name) && names.contains(name.getName()));
-        }
-        return names;
+    /** The names of the analyzers that a reload changes. */
+    public List<String> updateable() {
+        return defined == null
+                ? List.of()
+                : List.copyOf(Maps.filterValues(defined.getAnalyzers(), LuceneAnalysis::isUpdateable)
+                        .keySet());
     }
 
     private static boolean isUpdateable(NamedAnalyzer analyzer) {
         return analyzer.getAnalysisMode() == AnalysisMode.SEARCH_TIME;
-    }
-
-    @Override
-    public void close() throws IOException {
-        if (defined != null) {
-            defined.close();
-        }
     }
 }

@@ -1,6 +1,6 @@
 package io.diagon.analysis.lucene;
 
-import io.diagon.analysis.meter.Meter;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.script.Script.Context;
 import io.diagon.script.Scripts;
 import io.diagon.script.runtime.AnalysisToken;
@@ -38,7 +38,7 @@ final class TokenScripts extends ScriptService {
 
         @Override
         public boolean execute(Token token) {
-            Meter.checkpoint();
+            RequestScope.current().checkCancelled();
             variables.token = new TokenView(token);
             return Boolean.TRUE.equals(script.get());
         }

@@ -1,7 +1,6 @@
 package io.diagon.analysis.lucene;
 
 import com.google.protobuf.ByteString;
-import io.diagon.analysis.meter.Meter;
 import io.diagon.protocol.text.Tokens;
 import java.io.IOException;
 import org.apache.lucene.analysis.Analyzer;
@@ -19,7 +18,7 @@ import org.apache.lucene.util.BytesRef;
 /**
  * Encodes the tokens of texts for the engine; {@code Tokens} in {@code text.proto} has the format. Used by one thread.
  */
-final class TokenWriter {
+public final class TokenWriter {
     private static final int MAX_BYTES = 32 << 20;
     private static final int MAX_VARINT_BYTES = 7 * 5;
 
@@ -54,7 +53,7 @@ final class TokenWriter {
                 size += bytes.length;
             }
             stream.end();
-            Meter.allocate(size, 1);
+
             return Tokens.newBuilder()
                     .setEncoded(ByteString.copyFrom(buffer, 0, size))
                     .setFinalIncrement(increment.getPositionIncrement())

@@ -1,4 +1,4 @@
-/** The analyzers of Lucene, with OpenSearch's names and parameters. {@code MeteredClassLoader} loads this package. */
+/** Lucene's analyzers, as OpenSearch builds them. Only the worker uses them. */
 @NullMarked
 package io.diagon.analysis.lucene;
 

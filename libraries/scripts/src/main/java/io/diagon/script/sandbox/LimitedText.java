@@ -9,7 +9,7 @@ import java.util.function.LongConsumer;
  * thread.
  */
 public final class LimitedText implements CharSequence {
-    public static final int READS_PER_CHECK = 256;
+    private static final int READS_PER_CHECK = 256;
     /** About a second. A limit of time would also end a harmless match during a pause of the process. */
     private static final long MAX_READS = 250_000_000;
     /** The limit for a short text. Only a pattern with exponential time reaches it. */

@@ -35,8 +35,8 @@ public final class Sandbox {
     private static final int RUNS_PER_DEADLINE_CHECK = 256;
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
-    /** The scripts of token filters run on the thread that analyzes the text. */
-    private static final ThreadLocal<Sandbox> OF_ANALYSIS = ThreadLocal.withInitial(Sandbox::new);
+    /** In a worker, scripts run on the thread of their call. */
+    private static final ThreadLocal<Sandbox> OF_OTHER_THREADS = ThreadLocal.withInitial(Sandbox::new);
 
     /** Scripts can not catch it, because it is no exception. */
     public static final class LimitExceeded extends Error {
@@ -61,7 +61,7 @@ public final class Sandbox {
     Sandbox() {}
 
     private static Sandbox current() {
-        return Thread.currentThread() instanceof SandboxThread thread ? thread.sandbox : OF_ANALYSIS.get();
+        return Thread.currentThread() instanceof SandboxThread thread ? thread.sandbox : OF_OTHER_THREADS.get();
     }
 
     /** Pays for one input of user code, such as a document. The threads that run such code are few. */

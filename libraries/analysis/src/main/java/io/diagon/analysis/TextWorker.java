@@ -1,0 +1,109 @@
+package io.diagon.analysis;
+
+import com.google.common.base.Suppliers;
+import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.protobuf.CodedInputStream;
+import io.diagon.analysis.worker.TextService;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.memory.Ledger;
+import io.diagon.memory.RequestBreaker;
+import io.diagon.memory.RequestMemory;
+import io.diagon.memory.Sender;
+import io.diagon.protocol.worker.TextWork;
+import io.diagon.protocol.worker.TextWorkResult;
+import io.diagon.worker.FrameSocket;
+import io.diagon.worker.Supervisor;
+import io.diagon.worker.WorkerCall;
+import io.diagon.worker.WorkerCommand;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The data node's side of its worker, which runs analyzers, regular expressions and the scripts of updates. Until
+ * {@link #useProcesses}, the work runs on the calling thread and has no limits. Thread-safe.
+ */
+public final class TextWorker {
+    /** Only for work that hangs without computing. {@code CpuBudget} has the limits. */
+    private static final Duration DEADLINE = Duration.ofMinutes(5);
+    /** Other calls may fill the heap of the worker or of the node for a while. */
+    private static final int ESSENTIAL_ATTEMPTS = 5;
+
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+
+    private final Supplier<TextService> inProcess = Suppliers.memoize(TextService::new);
+    /** Pays for the messages in the heap of the node. */
+    private final RequestBreaker messages =
+            new RequestBreaker(() -> Runtime.getRuntime().maxMemory() / 4);
+
+    private volatile @Nullable Supervisor supervisor;
+
+    /** Later work runs in child processes, until this process ends. Only the first call sets their heap. */
+    public synchronized Supervisor useProcesses(long heapBytes, Ledger ledger) {
+        if (supervisor == null) {
+            supervisor = new Supervisor(
+                    "text", WorkerCommand.plain(TextService.class), heapBytes, heapBytes / 3 * 2, ledger);
+        }
+        return supervisor;
+    }
+
+    /** The owner of work that no index defines. Unknown users are one owner, so new names gain them nothing. */
+    public static String sender() {
+        return "user " + Sender.current().user();
+    }
+
+    /** Lets a child process try work that the node must then do itself. Throws like {@link #call}. */
+    public void trial(TextWork work) {
+        if (supervisor != null) {
+            call(sender(), work);
+        }
+    }
+
+    /**
+     * @param owner is blamed if the work ends the worker
+     * @throws SearchException for invalid or slow input; CIRCUIT_BREAKING for all other failures, because the engine
+     *     never skips a value for this error
+     */
+    public TextWorkResult call(String owner, TextWork work) {
+        Supervisor processes = supervisor;
+        TextWorkResult result = processes == null ? inProcess.get().answer(work) : send(processes, owner, work);
+        if (result.hasFailure()) {
+            throw new SearchException(result.getFailure());
+        }
+        return result;
+    }
+
+    /** Essential work has succeeded before. It has no owner, because it may not fit into the small worker. */
+    private TextWorkResult send(Supervisor processes, String owner, TextWork work) {
+        boolean isEssential = work.getIsEssential();
+        for (int attempt = 1; ; attempt++) {
+            try {
+                return processes.call(
+                        new WorkerCall(isEssential ? "" : owner, System.nanoTime(), DEADLINE),
+                        socket -> exchange(socket, work));
+            } catch (SearchException failed) {
+                boolean isTooSlow = failed.code() == ErrorCode.ILLEGAL_ARGUMENT;
+                if (isTooSlow && !isEssential) {
+                    throw failed;
+                }
+                if (isTooSlow || !isEssential || attempt == ESSENTIAL_ATTEMPTS) {
+                    throw new SearchException(
+                            ErrorCode.CIRCUIT_BREAKING, failed.toFailure().getReason(), failed);
+                }
+            }
+            Uninterruptibles.sleepUninterruptibly(PAUSE);
+        }
+    }
+
+    private TextWorkResult exchange(FrameSocket socket, TextWork work) throws IOException {
+        try (RequestMemory memory = messages.open()) {
+            memory.add(work.getSerializedSize(), "<worker_call>");
+            socket.send(work.toByteString());
+            CodedInputStream result = socket.receive(memory).newCodedInput();
+            result.enableAliasing(true);
+            return TextWorkResult.parseFrom(result);
+        }
+    }
+}

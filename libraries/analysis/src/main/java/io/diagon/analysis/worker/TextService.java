@@ -1,0 +1,138 @@
+package io.diagon.analysis.worker;
+
+import com.google.common.base.Throwables;
+import io.diagon.analysis.lucene.LuceneAnalysis;
+import io.diagon.analysis.lucene.TokenWriter;
+import io.diagon.error.SearchException;
+import io.diagon.memory.RequestScope;
+import io.diagon.protocol.common.Failure;
+import io.diagon.protocol.text.TextRequest;
+import io.diagon.protocol.text.TextResponse;
+import io.diagon.protocol.text.Tokens;
+import io.diagon.protocol.worker.TextWork;
+import io.diagon.protocol.worker.TextWorkResult;
+import io.diagon.script.Scripts;
+import io.diagon.script.wasm.WasmFunction;
+import io.diagon.worker.Worker;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The work of a data node's worker. Its only state is caches, so it may end at any time. Thread-safe. */
+public final class TextService {
+    /** A result ends after the text or document that reaches this size. */
+    public static final int RESULT_BYTES = 4 << 20;
+
+    private final AnalyzerCache analyzers = new AnalyzerCache();
+    private final UpdateScripts scripts = new UpdateScripts();
+
+    /** Runs the worker's process. */
+    public static void main(String[] arguments) throws IOException {
+        Worker worker = Worker.start();
+        TextService service = new TextService();
+        worker.onLowMemory(service.analyzers::clear);
+        worker.serve((_, socket) -> socket.send(service.answer(TextWork.parseFrom(socket.receive(Integer.MAX_VALUE)))
+                .toByteString()));
+    }
+
+    /** Invalid input gives a result with a failure. A cancellation is thrown. */
+    public TextWorkResult answer(TextWork work) {
+        TextWorkResult.Builder result = TextWorkResult.newBuilder();
+        CpuBudget budget = new CpuBudget(work);
+        budget.beginBuild();
+        try {
+            switch (work.getKindCase()) {
+                case TEXT, BUILD -> analyze(work, budget, result);
+                case COMPILE_SCRIPT -> Scripts.check(work.getCompileScript());
+                case COMPILE_FUNCTION -> WasmFunction.compile(work.getCompileFunction());
+                case UPDATES -> scripts.update(work.getUpdates(), result);
+                case KIND_NOT_SET -> throw new IllegalArgumentException("the call has no work");
+            }
+        } catch (IOException | RuntimeException | StackOverflowError invalid) {
+            result.clear().setFailure(failureOf(invalid));
+        }
+        return result.build();
+    }
+
+    private void analyze(TextWork work, CpuBudget budget, TextWorkResult.Builder result) throws IOException {
+        TextRequest request = work.getText();
+        if (request.hasMatch()) {
+            budget.beginText(request.getMatch().getText().length());
+            result.getTextBuilder()
+                    .setMatches(Pattern.matches(
+                            request.getMatch().getPattern(), request.getMatch().getText()));
+            return;
+        }
+        LuceneAnalysis analysis = analyzers.find(work);
+        if (analysis == null) {
+            result.setNeedsDefinition(true);
+        } else if (work.hasBuild()) {
+            result.addAllUpdateableAnalyzers(analysis.updateable());
+        } else if (request.hasDescribe()) {
+            result.setText(analysis.describe(request.getDescribe()));
+        } else if (request.hasAnalyze()) {
+            result.getTextBuilder().setAnalyzed(analysis.analyze(request, Path.of(work.getDictionaries())));
+        } else if (request.hasNormalize()) {
+            begin(request.getNormalize(), analysis, budget);
+            result.getTextBuilder()
+                    .setNormalized(analysis.normalize(request.getNormalize()))
+                    .setSlowNanos(budget.slowNanos());
+        } else {
+            tokenize(request.getTokenize(), analysis, budget, result.getTextBuilder());
+        }
+    }
+
+    private static void tokenize(
+            TextRequest.Texts texts, LuceneAnalysis analysis, CpuBudget budget, TextResponse.Builder response) {
+        TokenWriter writer = new TokenWriter();
+        long bytes = 0;
+        for (int i = 0; i < texts.getTextsCount() && bytes < RESULT_BYTES; i++) {
+            try {
+                begin(texts.getTexts(i), analysis, budget);
+                response.addTokens(analysis.tokenize(texts.getTexts(i), writer));
+            } catch (IOException | RuntimeException | StackOverflowError invalid) {
+                response.addTokens(Tokens.newBuilder().setFailure(failureOf(invalid)));
+            }
+            bytes += response.getTokens(i).getSerializedSize();
+        }
+        response.setSlowNanos(budget.slowNanos());
+    }
+
+    private static void begin(TextRequest.Text text, LuceneAnalysis analysis, CpuBudget budget) throws IOException {
+        if (!analysis.isLoaded(text.getAnalyzer())) {
+            budget.beginBuild();
+            analysis.describe(text.getAnalyzer());
+        }
+        budget.beginText(text.getText().size());
+    }
+
+    /** A replay skips invalid values. So this throws if the cause is the worker, and not the input. */
+    private static Failure failureOf(Throwable thrown) {
+        RequestScope.current().checkCancelled();
+        return switch (Throwables.getRootCause(thrown)) {
+            case OutOfMemoryError full -> throw full;
+            case StackOverflowError _ ->
+                SearchException.invalid("the analysis nests too deeply").toFailure();
+            default ->
+                (thrown instanceof SearchException known ? known : SearchException.invalid(reason(thrown))).toFailure();
+        };
+    }
+
+    /**
+     * OpenSearch lists the mistakes of several analyzers as suppressed exceptions. A script's failure has its details
+     * in its cause.
+     */
+    private static String reason(Throwable failure) {
+        String message = failure.getMessage() == null ? failure.toString() : failure.getMessage();
+        Stream<String> details = failure instanceof SearchException known
+                ? Stream.of(known.toFailure().getCausedBy().getReason())
+                : Stream.concat(Arrays.stream(failure.getSuppressed()), Stream.ofNullable(failure.getCause()))
+                        .map(TextService::reason);
+        return details.filter(detail -> !message.contains(detail))
+                .map(detail -> "; " + detail)
+                .collect(Collectors.joining("", message, ""));
+    }
+}

@@ -1,0 +1,243 @@
+package io.diagon.cluster.tests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.diagon.testing.LocalCluster;
+import io.diagon.testing.RestClient;
+import io.diagon.testing.RestClient.Response;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.zip.GZIPOutputStream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * A request hurts only its sender, also where no limit expects it. Each test has a new sender, who begins in the shared
+ * workers. Meanwhile another user searches and writes German texts.
+ */
+@Tag("full")
+class PlantedFaultsTest {
+    private static final String PASSWORD = "a password for tests";
+    private static final String API = "/_plugins/_security/api/";
+    private static final String GERMAN = """
+    {"mappings": {"properties": {"text": {"type": "text", "analyzer": "german"}}}}""";
+
+    private static LocalCluster cluster;
+    private static RestClient other;
+    private static int senders;
+
+    private final String name = "sender" + senders++;
+    private final RestClient sender = user(name);
+    private final AtomicBoolean isOver = new AtomicBoolean();
+    private final CompletableFuture<Void> bystander = CompletableFuture.runAsync(
+            () -> {
+                while (!isOver.get()) {
+                    sendSmallRequests();
+                    LockSupport.parkNanos(100_000_000); // the rate of the load
+                }
+            },
+            Thread::startVirtualThread);
+
+    @BeforeAll
+    static void start(@TempDir Path directory) throws IOException {
+        cluster = LocalCluster.startLikeTheChart(PlantedFaults.install(directory) + ' ' + System.getProperty("x", ""));
+        cluster.rest().put("/_cluster/settings", "{\"persistent\": {\"cluster.request.timeout\": \"30s\"}}");
+        other = user("other");
+        other.put("/other", GERMAN);
+        other.put("/other/_doc/1?refresh=true", "{\"text\": \"Häuser\"}");
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    @AfterEach
+    void nobodyElseWasHurt() {
+        isOver.set(true);
+        assertThat(cluster.crashedNodes()).isEmpty();
+        bystander.join();
+        sendSmallRequests();
+    }
+
+    /** The texts are new, so no cache has their tokens. */
+    private static void sendSmallRequests() {
+        other.put("/other/_doc/2", "{\"text\": \"Bäume " + System.nanoTime() + "\"}");
+        assertThat(other.get("/other/_search?q=text:haus-" + System.nanoTime()).at("/hits/hits"))
+                .hasSize(1);
+    }
+
+    private static RestClient user(String name) {
+        RestClient admin = cluster.rest();
+        admin.put(API + "roles/" + name, """
+    {"cluster_permissions": ["indices:*", "cluster:admin/ingest/*", "cluster:admin/opensearch/sql"],
+     "index_permissions": [{"index_patterns": ["%s*"], "allowed_actions": ["*"]}]}""".formatted(name));
+        admin.put(API + "internalusers/" + name, "{\"password\": \"" + PASSWORD + "\"}");
+        admin.put(API + "rolesmapping/" + name, "{\"users\": [\"" + name + "\"]}");
+        return admin.as(name, PASSWORD).withTimeout(Duration.ofMinutes(3));
+    }
+
+    static List<String> faults() {
+        return PlantedFaults.FAULTS;
+    }
+
+    /** The same request without the marker succeeds. */
+    private static void assertRefused(String fault, Function<String, Response> request) {
+        Response harmless = request.apply("harmless");
+        assertThat(harmless.status()).as(harmless.text()).isIn(200, 201);
+        Response refused = request.apply(PlantedFaults.marker(fault));
+        System.out.println("REFUSED " + fault + refused);
+        assertThat(refused.status()).as(refused.text()).isIn(400, 429);
+    }
+
+    @ParameterizedTest
+    @MethodSource("faults")
+    void inATokenFilter(String fault) {
+        sender.put("/" + name, GERMAN);
+        assertRefused(fault, text -> sender.send("PUT", "/" + name + "/_doc/1", "{\"text\": \"" + text + "\"}"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("faults")
+    void inADecoder(String fault) {
+        sender.put("/" + name, "");
+        assertRefused(fault, text -> {
+            ByteArrayOutputStream cbor = new ByteArrayOutputStream();
+            cbor.writeBytes(new byte[] {(byte) 0xA1, (byte) (0x60 + text.length())}); // a map of one text
+            cbor.writeBytes((text + '\0').getBytes(StandardCharsets.US_ASCII));
+            try (HttpClient http = client()) {
+                HttpResponse<String> response = http.sendAsync(
+                                gzipped("/" + name + "/_doc/1", "cbor", cbor.toByteArray())
+                                        .build(),
+                                HttpResponse.BodyHandlers.ofString())
+                        .join();
+                return new Response(response.statusCode(), response.body());
+            }
+        });
+    }
+
+    @ParameterizedTest
+    @MethodSource("faults")
+    void inAFunctionOfSql(String fault) {
+        assertRefused(fault, text -> sql("SELECT json_valid('" + text + "')"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("faults")
+    void inAnIngestProcessor(String fault) {
+        sender.put("/_ingest/pipeline/" + name, "{\"processors\": [{\"trim\": {\"field\": \"text\"}}]}");
+        assertRefused(
+                fault,
+                text -> sender.send("PUT", "/" + name + "/_doc/1?pipeline=" + name, "{\"text\": \"" + text + "\"}"));
+    }
+
+    private Response sql(String query) {
+        return sender.send("POST", "/_plugins/_sql", "{\"query\": \"" + query + "\"}");
+    }
+
+    private static HttpClient client() {
+        return HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .sslContext(cluster.admin().tls())
+                .build();
+    }
+
+    private HttpRequest.Builder gzipped(String path, String format, byte[] body) {
+        ByteArrayOutputStream packed = new ByteArrayOutputStream();
+        try (GZIPOutputStream out = new GZIPOutputStream(packed)) {
+            out.write(body);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return HttpRequest.newBuilder(URI.create(sender.base() + path))
+                .header("Authorization", new RestClient.Login(cluster.admin().tls(), name, PASSWORD).header())
+                .header("Content-Type", "application/" + format)
+                .header("Content-Encoding", "gzip")
+                .header("Accept", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofByteArray(packed.toByteArray()));
+    }
+
+    @Test
+    void clientsSendMillionsOfCborTagsAndLeave() {
+        cluster.rest().ok("DELETE", API + "rolesmapping/" + name, "");
+        sender.get("/_plugins/_security/authinfo");
+        byte[] tags = new byte[2_000_001];
+        Arrays.fill(tags, 0, tags.length - 1, (byte) 0xC6);
+        HttpRequest request =
+                gzipped("/_search", "cbor", tags).timeout(Duration.ofSeconds(5)).build();
+        try (HttpClient http = client()) {
+            IntStream.range(0, 36)
+                    .mapToObj(_ -> http.sendAsync(request, HttpResponse.BodyHandlers.discarding())
+                            .handle((_, _) -> true))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+        }
+
+        other.post("/_plugins/_sql", "{\"query\": \"SELECT 1\"}");
+    }
+
+    @Test
+    void sqlNestsMillionsOfSpaces() {
+        Response response = sql("SELECT " + "abs(".repeat(40) + " ".repeat(15_000_000) + "1" + ")".repeat(40));
+
+        assertThat(response.status()).isIn(200, 400, 429);
+    }
+
+    @Test
+    void parallelSqlParsesRepeatedTexts() {
+        String query = "SELECT json_valid(concat('[', repeat('{},', 300000), '1]'))";
+        List<CompletableFuture<Response>> responses = IntStream.range(0, 32)
+                .mapToObj(_ -> CompletableFuture.supplyAsync(() -> sql(query), Thread::startVirtualThread))
+                .toList();
+
+        System.out.println("REFUSED "
+                + responses.stream().map(CompletableFuture::join).distinct().toList());
+        assertThat(responses).map(response -> response.join().status()).isSubsetOf(200, 400, 429);
+    }
+
+    @Test
+    void theSlowLogGetsALargeDocument() {
+        sender.put("/" + name, """
+    {"settings": {"indexing.slowlog.threshold.index.warn": "0ms", "indexing.slowlog.source": true},
+     "mappings": {"dynamic": false}}""");
+        sender.put("/" + name + "/_doc/1", "{\"text\":\n\"€" + "a".repeat(20 << 20) + "\"}");
+
+        assertThat(cluster.log("data-node-0")).hasSizeLessThan(1 << 20).contains("aaa...]");
+    }
+
+    @Test
+    void idleAnalyzersKeepLargeBuffers() {
+        double failures = cluster.http("data-node-0").metric("diagon_workers_failures_total");
+        for (int i = 0; i < 15; i++) {
+            sender.put("/" + name + "-" + i, """
+    {"settings": {"max_ngram_diff": 2000000, "analysis": {"analyzer": {"default": {"tokenizer": "grams"}},
+       "tokenizer": {"grams": {"type": "ngram", "min_gram": 1, "max_gram": 1000000}}}}}""");
+            sender.put("/" + name + "-" + i + "/_doc/1", "{\"text\": \"abc\"}");
+        }
+        other.put("/other/_doc/3", "{\"text\": \"" + "Bäume ".repeat(500_000) + "\"}");
+
+        assertThat(cluster.http("data-node-0").metric("diagon_workers_failures_total"))
+                .isEqualTo(failures);
+    }
+}

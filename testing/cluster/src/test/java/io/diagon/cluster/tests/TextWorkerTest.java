@@ -1,0 +1,59 @@
+package io.diagon.cluster.tests;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.diagon.testing.LocalCluster;
+import io.diagon.testing.Poll;
+import io.diagon.testing.RestClient;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** A data node keeps its documents , whatever happens to its worker. */
+@Tag("full")
+class TextWorkerTest {
+    private static final String NODE = "data-node-0";
+    private static final String TEXT = "{\"properties\": {\"%s\": {\"type\": \"text\", \"analyzer\": \"%1$s\"}}}";
+
+    private final LocalCluster cluster = LocalCluster.start(1, 1);
+    private final RestClient rest = cluster.rest();
+
+    @AfterEach
+    void stop() {
+        cluster.close();
+    }
+
+    private List<ProcessHandle> workers() {
+        return ProcessHandle.of(cluster.pid(NODE)).stream()
+                .flatMap(ProcessHandle::children)
+                .toList();
+    }
+
+    private int count(String query) {
+        return rest.get("/books/_count?q=" + query).get("count").asInt();
+    }
+
+    @Test
+    void aReplayOutlastsTheRetriesOfItsShard() {
+        rest.put("/usual/_doc/1?refresh=true", "{\"text\": \"Häuser\", \"day\": \"2020/01/02\"}");
+        rest.get("/usual/_search?q=text:häuser");
+        assertThat(workers()).isEmpty();
+        rest.put(
+                "/books",
+                "{\"settings\": {\"allocation.max_retries\": 1}, \"mappings\": " + TEXT.formatted("german") + "}");
+        rest.put("/books/_doc/1", "{\"german\": \"Häuser\"}");
+        rest.post("/books/_update/1", "{\"script\": \"ctx._source.german += ' und Bäume'\"}");
+
+        cluster.killNode(NODE);
+        CompletableFuture<Void> started = CompletableFuture.runAsync(() -> cluster.startNodes(NODE));
+        Poll.until("the shard has failed", () -> {
+            workers().forEach(ProcessHandle::destroyForcibly);
+            return rest.text("GET", "/_cluster/state/routing_table/books", "").contains("circuit_breaking_exception");
+        });
+        started.join();
+
+        Poll.until("the document is found", () -> count("german:haus%20AND%20german:baum") == 1);
+    }
+}
