@@ -156,7 +156,7 @@ class LoginTest extends SecureClusterTest {
 
     @Test
     @Tag("full")
-    void guessingBlocksOneNameAtOneAddress() {
+    void guessingDoesNotBlockTheName() {
         Client victim = user("victim", "{}");
         victim.ok("GET", WHO, "");
         from("10.0.0.3", ADMIN).ok("GET", WHO, "");
@@ -168,7 +168,7 @@ class LoginTest extends SecureClusterTest {
                         from("1.2.3.4, 10.0.0.3", victim),
                         from("10.0.0.4", victim),
                         from("10.0.0.3", ADMIN))))
-                .containsExactly(429, 429, 200, 200);
+                .containsExactly(200, 200, 200, 200);
     }
 
     @Test

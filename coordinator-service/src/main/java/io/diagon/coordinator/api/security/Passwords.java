@@ -1,5 +1,6 @@
 package io.diagon.coordinator.api.security;
 
+import java.util.OptionalLong;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.github.benmanes.caffeine.cache.Cache;
@@ -41,8 +42,8 @@ public final class Passwords implements AutoCloseable {
     /** bcrypt ignores the rest. */
     private static final int MAX_BYTES = 72;
 
-    /** This many different wrong passwords block a name at one address. A repeated password counts once. */
-    static final int MAX_GUESSES = 10;
+    /** Nobody guesses so many characters over a network. Once such a password is cached, it needs no turn. */
+private static final int LONG_PASSWORD = 24;
 
     private static final int FAILURES_OF_SUSPECT = 3;
     private static final int FIRST_ATTEMPTS = 2;
@@ -59,12 +60,12 @@ public final class Passwords implements AutoCloseable {
     private final ExecutorService paced = threads("paced-password-checks", 1, 8);
     private final Cache<String, CompletableFuture<Boolean>> results =
             Caffeine.newBuilder().maximumSize(CACHED).executor(Runnable::run).build();
-    private final Cache<String, Set<String>> guesses;
+    private final LongSupplier nanoClock; private final Cache<String, Guesses> guesses;
     private final Cache<String, Integer> failures;
     private volatile long lastCheckNanos;
 
     public Passwords(LongSupplier nanoClock) {
-        guesses = expiringCache(nanoClock);
+        this.nanoClock = nanoClock; guesses = expiringCache(nanoClock);
         failures = expiringCache(nanoClock);
     }
 
@@ -107,27 +108,22 @@ public final class Passwords implements AutoCloseable {
      */
     public CompletableFuture<Boolean> check(String address, String user, String password, @Nullable String hash) {
         String client = address + ' ' + user;
-        Set<String> wrong = guesses.getIfPresent(client);
-        if (wrong != null && wrong.size() >= MAX_GUESSES) {
-            return CompletableFuture.failedFuture(tooMany());
-        }
         String key = sha256(salt + hash + user + ':' + password);
         CompletableFuture<Boolean> result = results.getIfPresent(key);
-        if (result != null && result.state() == Future.State.SUCCESS && result.resultNow()) {
+        if (result != null && result.state() == Future.State.SUCCESS && result.resultNow() && (password.length() >= LONG_PASSWORD || guesses.getIfPresent(client) == null)) {
             return result;
         }
         // A guess counts before it is checked. Otherwise a client could try the cache without waiting for bcrypt.
-        Set<String> tried = guesses.get(client, _ -> ConcurrentHashMap.newKeySet());
-        tried.add(key);
-        boolean isFirst = tried.size() <= FIRST_ATTEMPTS;
-        return results.get(key, _ -> start(address, password, hash, isFirst)).whenComplete((isRight, rejected) -> {
-            if (rejected != null) {
-                results.invalidate(key);
-            } else if (isRight) {
-                tried.remove(key);
-            }
-        });
-    }
+        Guesses tried = guessesOf(client);
+return awaitTurn(tried, key).thenCompose(_ -> results.get(key, _ -> start(address, password, hash, tried.count() <= FIRST_ATTEMPTS)).whenComplete((isRight, rejected) -> {
+if (rejected != null) { results.invalidate(key); } else if (isRight) { tried.refund(key); } })); }
+
+private Guesses guessesOf(String client) { return guesses.get(client, _ -> new Guesses(nanoClock.getAsLong())); }
+
+private CompletableFuture<Boolean> awaitTurn(Guesses tried, String key) {
+OptionalLong delay = tried.reserve(key, nanoClock.getAsLong());
+if (delay.isEmpty()) { return CompletableFuture.failedFuture(tooMany()); }
+return delay.getAsLong() == 0 ? CompletableFuture.completedFuture(true) : CompletableFuture.supplyAsync(() -> true, CompletableFuture.delayedExecutor(delay.getAsLong(), TimeUnit.NANOSECONDS)); }
 
     /**
      * Applies the limit of guesses to a password that another server checks.
@@ -136,16 +132,10 @@ public final class Passwords implements AutoCloseable {
      */
     <T> CompletableFuture<T> checkElsewhere(
             String address, String user, String password, Function<String, CompletableFuture<T>> check) {
-        Set<String> tried =
-                guesses.get("directory:" + address + ' ' + LdapLogins.fold(user), _ -> ConcurrentHashMap.newKeySet());
-        if (tried.size() >= MAX_GUESSES) {
-            return CompletableFuture.failedFuture(tooMany());
-        }
-        String key = sha256(salt + user + ':' + password);
-        tried.add(key);
-        return check.apply(key).whenComplete((_, failure) -> {
+        Guesses tried = guessesOf("directory:" + address + ' ' + LdapLogins.fold(user)); String key = sha256(salt + user + ':' + password);
+        return awaitTurn(tried, key).thenCompose(_ -> check.apply(key)).whenComplete((_, failure) -> {
             if (failure == null || NodeCall.failure(failure).code() == ErrorCode.LOGIN_UNAVAILABLE) {
-                tried.remove(key);
+                tried.refund(key);
             }
         });
     }
