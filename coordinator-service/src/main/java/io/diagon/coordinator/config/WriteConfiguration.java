@@ -37,7 +37,7 @@ import org.springframework.core.env.Environment;
 
 /** The components of writes, index administration and statistics. */
 @Configuration(proxyBeanMethods = false)
-@Import({IndexCommands.class, AnalyzeClient.class, ShardBroadcast.class, TaskResults.class, WriteMetrics.class})
+@Import({ AnalyzeClient.class, ShardBroadcast.class, TaskResults.class, WriteMetrics.class})
 class WriteConfiguration {
     @Bean
     MasterClient masterClient(
@@ -108,4 +108,6 @@ class WriteConfiguration {
         return new BulkExecutor(
                 watcher, master, client, metrics, crashes, breaker, pipelines, embeddings, searches::lookups);
     }
+
+@Bean IndexCommands indexCommands(ClusterStateWatcher watcher, MasterClient master) { return new IndexCommands(watcher, master); }
 }

@@ -129,7 +129,7 @@ public final class UploadChanges {
         String name = Uploads.repository(before);
         if (!name.isEmpty() && !name.equals(Uploads.repository(after))) {
             throw invalid("[" + IndexSettings.REPOSITORY.name() + "] of index [" + before.getName()
-                    + "] cannot change from [" + name + "]; restore a snapshot of the index with another value");
+                    + "] cannot change from [" + name + "]; block its writes, take a snapshot, " + "and restore that with another value");
         }
     }
 }

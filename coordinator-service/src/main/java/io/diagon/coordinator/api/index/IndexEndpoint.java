@@ -108,12 +108,11 @@ final class IndexEndpoint implements RestEndpoint {
                     .checkName(
                             commands.state(), command.getHistory().getBacking().getDataStream());
         }
-        request.access().checkSettings(commands.state(), command.getSettingsMap());
         request.access().checkAliasesOfNew(name, command.getAliasesMap().keySet());
         int copies = request.get(
                 TimeoutParameters.ACTIVE_SHARDS, IndexSettings.WAIT_FOR_ACTIVE_SHARDS.in(command.getSettingsMap()));
         boolean active =
-                commands.create(command, copies, TimeoutParameters.master(request), TimeoutParameters.nodes(request));
+                commands.as(request.access()).create(command, copies, TimeoutParameters.master(request), TimeoutParameters.nodes(request));
         return RestResponse.object(json -> {
             json.writeBooleanProperty("acknowledged", true);
             json.writeBooleanProperty("shards_acknowledged", active);

@@ -123,9 +123,7 @@ final class TemplateEndpoint implements RestEndpoint, ResourceType.Owner {
         if (request.has(ORDER) && body.find("order").isEmpty()) {
             template = template.toBuilder().setPriority(request.get(ORDER, 0L)).build();
         }
-        request.access()
-                .checkSettings(commands.state(), template.getDefinition().getSettingsMap());
-        commands.putTemplate(template, request.get(CREATE, false), TimeoutParameters.master(request));
+        commands.as(request.access()).putTemplate(template, request.get(CREATE, false), TimeoutParameters.master(request));
         return RestResponse.acknowledged(true);
     }
 

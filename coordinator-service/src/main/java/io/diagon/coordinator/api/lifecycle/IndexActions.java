@@ -164,7 +164,7 @@ final class IndexActions {
     private static IndexAction settings(Map<String, String> settings) {
         IndexSettingRules.checkNew(settings);
         return (index, cluster) -> {
-            cluster.commands().putSettings(List.of(index), settings, TIMEOUT);
+            cluster.commands().as(Access.UNRESTRICTED).putSettings(List.of(index), settings, TIMEOUT);
             return true;
         };
     }

@@ -225,9 +225,7 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
                         || Stream.of("snapshot", "rollover").anyMatch(action -> same.has(action) && !old.has(action)));
     }
 
-    boolean writesToRepository() {
-        return states.values().stream().anyMatch(state -> state.has("snapshot") || state.has("remote_store"));
-    }
+    
 
     boolean deletes() {
         return states.values().stream().anyMatch(state -> state.has("delete"));

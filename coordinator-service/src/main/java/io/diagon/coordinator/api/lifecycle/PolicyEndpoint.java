@@ -1,5 +1,6 @@
 package io.diagon.coordinator.api.lifecycle;
 
+import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.ResourceType;
 import io.diagon.coordinator.http.Parameter;
@@ -85,9 +86,8 @@ final class PolicyEndpoint implements RestEndpoint, ResourceType.Owner {
                 .requireEverywhere(Action.SEARCH, Action.DELETE_INDEX, Action.PUT_SETTINGS, Action.CHANGE_ALIASES);
         request.json().allowOnly("policy", "policy");
         Json policy = request.json().required("policy");
-        if (IndexPolicy.parse(policy).writesToRepository()) {
-            request.access().require(Action.CREATE_SNAPSHOT);
-        }
+        // Its templates can attach it to any index.
+IndexPolicy.parse(policy).authorize(IndexMetadata.newBuilder().setName("*").build(), request.access());
         return put(Policy.Kind.INDEX, policy, request);
     }
 

@@ -112,7 +112,6 @@ final class ResizeEndpoint implements RestEndpoint {
         CreateIndexCommand.Builder target = CreateIndexParser.parse(name, body.with("max_shard_size", null));
         validate(type, target, body);
         request.access().checkCopy(source, name);
-        request.access().checkSettings(commands.state(), target.getSettingsMap());
         request.access().checkAliasesOfNew(name, target.getAliasesMap().keySet());
         body.find("max_shard_size")
                 .ifPresent(size -> target.putSettings(
@@ -128,7 +127,7 @@ final class ResizeEndpoint implements RestEndpoint {
                                 .removed());
         int copies = request.get(TimeoutParameters.ACTIVE_SHARDS, 1);
         Duration timeout = TaskRunner.timeout(request);
-        commands.execute(ClusterCommand.newBuilder().setResize(command), TimeoutParameters.master(request));
+        commands.as(request.access()).execute(ClusterCommand.newBuilder().setResize(command), TimeoutParameters.master(request));
         return tasks.run(
                 request,
                 ACTION,

@@ -52,13 +52,11 @@ final class RolloverEndpoint implements RestEndpoint {
                 .checkAliasesOfNew(
                         plan.newIndex(),
                         plan.command().getIndex().getAliasesMap().keySet());
-        request.access()
-                .checkSettings(commands.state(), plan.command().getIndex().getSettingsMap());
         boolean isDryRun = request.get(DRY_RUN, false);
         boolean rolls = plan.isDue() && !isDryRun;
         int copies = request.get(TimeoutParameters.ACTIVE_SHARDS, 1);
         if (rolls) {
-            commands.execute(
+            commands.as(request.access()).execute(
                     ClusterCommand.newBuilder().setRollover(plan.command()), TimeoutParameters.master(request));
         }
         boolean isApplied = rolls && broadcast.awaitMappings(commands.state(), List.of(plan.oldIndex()));

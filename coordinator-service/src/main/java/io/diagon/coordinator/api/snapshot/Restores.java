@@ -92,7 +92,6 @@ public final class Restores {
                 "ignore_index_settings",
                 "storage_type",
                 "resources");
-        access.checkSettings(commands.state(), askedSettings(body).values());
         Snapshot snapshot = repositories.readable(repository, name);
         SnapshotMetadata metadata = repositories.metadata(repository, snapshot);
         FeatureLevels.requireReached(commands.state().featureLevel(), metadata.getFeatureLevel(), "snapshot " + name);
@@ -121,7 +120,7 @@ public final class Restores {
         if (!resources.isEmpty()) {
             SecurityStore.checkRestore(NamedResources.require(security).current(), resources);
         }
-        commands.execute(ClusterCommand.newBuilder().setRestore(command), timeout);
+        commands.as(access).execute(ClusterCommand.newBuilder().setRestore(command), timeout);
         if (!resources.isEmpty()) {
             NamedResources.require(security).restore(resources);
         }
@@ -237,12 +236,10 @@ public final class Restores {
         return index.setManaged(keepsPolicy ? source.getManaged() : ManagedIndex.getDefaultInstance());
     }
 
-    private static SettingsParser.Parsed askedSettings(Json body) {
-        return SettingsParser.parse(body.find("index_settings").orElse(Json.EMPTY_OBJECT));
-    }
+    
 
     private static Map<String, String> settings(IndexMetadata source, Json body) {
-        SettingsParser.Parsed asked = askedSettings(body);
+        SettingsParser.Parsed asked = SettingsParser.parse(body.find("index_settings").orElse(Json.EMPTY_OBJECT));
         if (asked.analysis().getSerializedSize() > 0) {
             throw refused("cannot modify setting [index.analysis] on restore");
         }

@@ -162,16 +162,7 @@ public record Access(
         aliases.forEach(alias -> checkAlias(alias, index));
     }
 
-    /**
-     * Checks the index settings of a request. An index writes into its repository, so only users who may take snapshots
-     * choose another one than the default of the cluster.
-     */
-    public void checkSettings(ClusterState state, Map<String, String> settings) {
-        String repository = IndexSettings.REPOSITORY.in(settings);
-        if (!repository.isEmpty() && !repository.equals(ClusterSettings.DEFAULT_REPOSITORY.in(state.settings()))) {
-            require(Action.CREATE_SNAPSHOT);
-        }
-    }
+    
 
     /**
      * Checks a resize. The copy has none of the rules of its source, so the user must be allowed to read all of the

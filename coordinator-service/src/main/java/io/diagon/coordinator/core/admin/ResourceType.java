@@ -11,7 +11,8 @@ import java.util.List;
  * those that a feature declares.
  *
  * @param writtenWith a restore needs this permission
- * @param actsOnIndices its jobs run for no user, so a restore also needs the permissions on all indices
+ * @param actsOnIndices its jobs run for no user, so a restore also needs the permissions on all indices, and
+ *     that for snapshots
  */
 public record ResourceType(String kind, Action writtenWith, boolean actsOnIndices) {
     /** An endpoint that stores objects. */
