@@ -10,6 +10,7 @@ const VIEWS = [
   {name: 'explore', title: 'Explore', needs: ['GET /_resolve/index/{index}', 'GET /_field_caps', 'GET /_search']},
   {name: 'queries', title: 'Queries', needs: []},
   {name: 'insights', title: 'Insights', needs: ['GET /_insights/top_queries']},
+  {name: 'workloads', title: 'Workloads', needs: ['GET /_wlm/stats']},
 ];
 
 const darkSystem = matchMedia('(prefers-color-scheme: dark)');

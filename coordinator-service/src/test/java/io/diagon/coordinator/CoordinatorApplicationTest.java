@@ -209,8 +209,6 @@ class CoordinatorApplicationTest {
                 "POST|/_bulk|{\"index\":{}}|400|illegal_argument_exception",
                 "GET|/_plugins/_alerting/stats||400|[_plugins/_alerting] is not supported",
                 "POST|/_cluster/voting_config_exclusions?node_names=a||400|voting_config_exclusions] is not supported",
-                "GET|/_wlm/stats||400|[_wlm] is not supported",
-                "GET|/_list/wlm_stats||400|[_list/wlm_stats] is not supported",
             })
     void badRequestsAreAnsweredInTheShapeOfOpenSearch(
             String method, String target, String body, int status, String fragment) throws Exception {

@@ -2,10 +2,15 @@ package io.diagon.coordinator.config;
 
 import io.diagon.coordinator.core.admin.ClusterMetrics;
 import io.diagon.coordinator.core.admin.StatsCollector;
+import io.diagon.coordinator.core.admin.WorkloadStats;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.cluster.CoordinatorClient;
 import io.diagon.coordinator.core.cluster.Registration;
+import io.diagon.memory.Ledger;
+import io.diagon.memory.StateSize;
 import io.diagon.metrics.ServiceCollector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.context.annotation.Bean;
@@ -16,13 +21,24 @@ import org.springframework.core.env.Environment;
 @Configuration(proxyBeanMethods = false)
 class MetricsConfiguration {
     @Bean
+    WorkloadStats workloadStats(Ledger ledger, StatsCollector stats, CoordinatorClient peers) {
+        return new WorkloadStats(ledger, stats, peers);
+    }
+
+    @Bean
     ServiceCollector serviceCollector(
+            WorkloadStats workloads,
+            ClusterStateWatcher watcher,
             @Value("${diagon.cluster.name:diagon}") String cluster,
             @Value("${diagon.node.name:coordinator}") String name,
             Environment environment,
             ObjectProvider<PrometheusRegistry> prometheus) {
         return ServiceCollector.register(
-                new ServiceCollector.Labelled(cluster, name, "coordinator"), environment, prometheus);
+                        new ServiceCollector.Labelled(cluster, name, "coordinator"), environment, prometheus)
+                .withWorkloads(
+                        () -> Stream.concat(workloads.own().stream(), StateSize.usage(watcher.current()).stream())
+                                .toList(),
+                        prometheus);
     }
 
     @Bean

@@ -37,7 +37,7 @@ import org.springframework.core.env.Environment;
 
 /** The components of writes, index administration and statistics. */
 @Configuration(proxyBeanMethods = false)
-@Import({ AnalyzeClient.class, ShardBroadcast.class, TaskResults.class, WriteMetrics.class})
+@Import({AnalyzeClient.class, ShardBroadcast.class, TaskResults.class, WriteMetrics.class})
 class WriteConfiguration {
     @Bean
     MasterClient masterClient(
@@ -109,5 +109,8 @@ class WriteConfiguration {
                 watcher, master, client, metrics, crashes, breaker, pipelines, embeddings, searches::lookups);
     }
 
-@Bean IndexCommands indexCommands(ClusterStateWatcher watcher, MasterClient master) { return new IndexCommands(watcher, master); }
+    @Bean
+    IndexCommands indexCommands(ClusterStateWatcher watcher, MasterClient master) {
+        return new IndexCommands(watcher, master);
+    }
 }

@@ -2,6 +2,7 @@ package io.diagon.coordinator.http;
 
 import static io.diagon.error.SearchException.invalid;
 
+import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestMemory;
 import io.diagon.worker.CancelReason;
@@ -61,6 +62,9 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
 
     /** Whether a login has failed, and none has succeeded. */
     private volatile boolean isRefused;
+
+    /** Whether the last request was admitted for a user. */
+    private volatile boolean isCounted;
 
     private boolean hasLoggedIn;
     private boolean isForManagement;
@@ -191,14 +195,21 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
         if (queued.isEmpty() && !context().channel().config().isAutoRead()) {
             context().channel().config().setAutoRead(true); // Spring Boot's server turns it off for its own requests
         }
-        if (login.refusal() == null && !login.isGuest()) {
+        boolean isOfUser = login.refusal() == null && !login.isGuest();
+        if (isOfUser) {
             hasLoggedIn = true;
             headBytes().clear();
         }
         isRefused = !hasLoggedIn;
         Incoming started = new Incoming(request, login, connections.openBody(login), lastRead);
+
+        isCounted = isOfUser && connections.tryOccupy(started.body().memory());
         incoming = started;
         try {
+            if (isOfUser && !isCounted) {
+                throw new SearchException(
+                        ErrorCode.REJECTED_EXECUTION, "the user has too many connections with a request");
+            }
             if (request.decoderResult().isFailure()) {
                 throw invalid("the request line is not valid");
             }
@@ -372,7 +383,21 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
         });
     }
 
-    boolean isBusy() {
+    /** Closes the connection to make room, unless a request has occupied it meanwhile. */
+    void evict() {
+        context().executor().execute(() -> {
+            if (!isOccupied()) {
+                close();
+            }
+        });
+    }
+
+    /** Whether the connection counts in the share of a user. */
+    boolean isOccupied() {
+        return isCounted && !isClosing && (isProcessing || incoming != null);
+    }
+
+    private boolean isBusy() {
         return isProcessing || isLoggingIn || incoming != null;
     }
 

@@ -1,5 +1,8 @@
 package io.diagon.coordinator.http;
 
+import io.diagon.memory.FairShare;
+import io.diagon.memory.Ledger;
+import io.diagon.memory.RequestMemory;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.Set;
@@ -15,7 +18,8 @@ import org.springframework.context.SmartLifecycle;
 
 /**
  * All client connections. They stay open between requests. If there are more than the limit, those with only failed
- * logins are closed first, then those that have been idle longest. During shutdown each connection closes after its
+ * logins are closed first, then those that have been idle longest. One user cannot keep all of them busy.
+ * During shutdown each connection closes after its
  * current response.
  */
 final class HttpConnections implements SmartLifecycle {
@@ -40,6 +44,7 @@ final class HttpConnections implements SmartLifecycle {
     private final RequestBodies bodies;
     private final RequestBodies guestBodies;
     private final RequestHeads heads;
+    private final FairShare busy;
     private final ConnectionStats stats;
     private final Limits limits;
     private final String managementPath;
@@ -54,6 +59,7 @@ final class HttpConnections implements SmartLifecycle {
     HttpConnections(
             RestDispatcher dispatcher,
             RestSecurity security,
+            Ledger ledger,
             RequestBodies bodies,
             ConnectionStats stats,
             Limits limits,
@@ -61,6 +67,7 @@ final class HttpConnections implements SmartLifecycle {
             ScheduledExecutorService timer) {
         this.dispatcher = dispatcher;
         this.security = security;
+        this.busy = ledger.share(Ledger.Item.CONNECTIONS, limits::connections);
         this.bodies = bodies;
         this.guestBodies = bodies.ofGuests();
         this.stats = stats;
@@ -81,11 +88,11 @@ final class HttpConnections implements SmartLifecycle {
     private void closeIdle() {
         record Candidate(HttpConnection connection, boolean isRefused, long lastRead) {}
         open.stream()
-                .filter(connection -> connection.isRefused() || !connection.isBusy())
+                .filter(connection -> !connection.isOccupied())
                 .map(connection -> new Candidate(connection, connection.isRefused(), connection.lastRead()))
                 .sorted(Comparator.comparing(Candidate::isRefused).reversed().thenComparingLong(Candidate::lastRead))
                 .limit(limits.connections() / CLOSE_FRACTION + 1L)
-                .forEach(candidate -> candidate.connection.stop());
+                .forEach(candidate -> candidate.connection.evict());
     }
 
     void closed(HttpConnection connection) {
@@ -109,6 +116,15 @@ final class HttpConnections implements SmartLifecycle {
 
     RequestBodies.Body openBody(RestSecurity.Login login) {
         return (login.isGuest() ? guestBodies : bodies).open(login.user());
+    }
+
+    /** Counts the connection for its user until the request ends. An idle one needs no share: it may be closed. */
+    boolean tryOccupy(RequestMemory request) {
+        boolean isAdmitted = busy.tryAcquire(request.user(), 1);
+        if (isAdmitted) {
+            request.onClose(() -> busy.release(request.user(), 1));
+        }
+        return isAdmitted;
     }
 
     RequestBodies bodies() {

@@ -26,6 +26,7 @@ enum Placement {
             Action.NODES_INFO,
             Action.NODES_STATS,
             Action.NODES_USAGE,
+            Action.WORKLOAD_STATS,
             Action.HOT_THREADS,
             Action.KNN_STATS,
             Action.EMBEDDING_STATS,

@@ -72,7 +72,7 @@ class RestConfiguration {
             Optional<RestSecurity> security,
             RequestBodies bodies,
             ClusterStateWatcher watcher) {
-        return new FrontRequests(dispatcher, security.orElse(RestSecurity.OFF), bodies, watcher);
+        return new FrontRequests(dispatcher, security.orElse(new OpenAccess(watcher::current)), bodies, watcher);
     }
 
     @Bean
@@ -81,6 +81,7 @@ class RestConfiguration {
             RestDispatcher dispatcher,
             Optional<RestSecurity> security,
             RequestBodies bodies,
+            Ledger ledger,
             LoopResources loops,
             ClusterStateWatcher watcher,
             @Value("${management.endpoints.web.base-path:/actuator}") String managementPath,
@@ -90,7 +91,8 @@ class RestConfiguration {
             @Value("${diagon.http.read-timeout:20s}") Duration readTimeout) {
         return new HttpConnections(
                 dispatcher,
-                security.orElse(RestSecurity.OFF),
+                security.orElse(new OpenAccess(watcher::current)),
+                ledger,
                 bodies,
                 stats,
                 new HttpConnections.Limits(

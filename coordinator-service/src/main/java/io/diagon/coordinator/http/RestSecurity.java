@@ -22,8 +22,6 @@ public interface RestSecurity {
     /** Marks the requests of the console, which has a login form and wants no challenge. */
     String CONSOLE_HEADER = "x-diagon-console";
 
-    RestSecurity OFF = (_, _) -> Login.UNRESTRICTED;
-
     /** Must not block. The result never fails. */
     CompletableFuture<Login> login(HttpRequest request, Channel channel);
 
@@ -48,7 +46,7 @@ public interface RestSecurity {
             return null;
         }
 
-        /** The name of the user, for the {@link FairShare} of memory and queues. */
+        /** The key of the {@link io.diagon.memory.Sender}, for the {@link FairShare} of memory and queues. */
         default String user() {
             return FairShare.NO_USER;
         }

@@ -8,6 +8,7 @@ import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.cluster.PendingResult;
 import io.diagon.error.SearchException;
 import io.diagon.memory.FairShare;
+import io.diagon.memory.Ledger;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.tracing.Tracing;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
@@ -110,7 +111,11 @@ class HttpConnectionTest {
                         null),
                 (request, _) -> request.uri().equals("/stranger")
                         ? CompletableFuture.completedFuture(new Refused(Authenticator.unauthorized()))
-                        : RestSecurity.Login.UNRESTRICTED,
+                        : request.headers().contains("user")
+                                ? CompletableFuture.completedFuture(
+                                        new OpenAccess.InGroup(request.headers().get("user")))
+                                : RestSecurity.Login.UNRESTRICTED,
+                new Ledger(),
                 new RequestBodies(
                         MAX_BYTES, new FairShare(() -> 10 * MAX_BYTES), new RequestBreaker(() -> MEMORY_BYTES)),
                 new ConnectionStats(),
@@ -197,6 +202,23 @@ class HttpConnectionTest {
 
     private boolean closed() throws IOException {
         return client.getInputStream().read() < 0;
+    }
+
+    @Test
+    void oneUserCannotOccupyAllConnections() throws IOException {
+        String upload = "POST /echo HTTP/1.1\r\nuser: %s\r\nExpect: 100-continue\r\nContent-Length: 1\r\n\r\n";
+        List<Socket> sockets = new ArrayList<>();
+        List<String> statuses = new ArrayList<>();
+        for (int i = 0; i <= 20; i++) {
+            sockets.add(open(upload.formatted(i < 20 ? "greedy" : "other")));
+            statuses.add(new String(sockets.getLast().getInputStream().readNBytes(12), StandardCharsets.US_ASCII));
+        }
+        for (Socket socket : sockets) {
+            socket.close();
+        }
+
+        assertThat(statuses.subList(8, 20)).containsOnly("HTTP/1.1 429");
+        assertThat(statuses.getLast()).isEqualTo("HTTP/1.1 100");
     }
 
     @Test

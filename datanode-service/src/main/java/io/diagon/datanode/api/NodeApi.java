@@ -37,10 +37,12 @@ import io.diagon.engine.NativeTexts;
 import io.diagon.memory.BreakerLimit;
 import io.diagon.memory.Ledger;
 import io.diagon.memory.RequestBreaker;
+import io.diagon.protocol.shard.WorkloadUsage;
 import io.diagon.script.Scripts;
 import io.grpc.BindableService;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 
 /** The parts of this level: the gRPC services with their caches and readers, and the metrics. Thread-safe. */
@@ -62,6 +64,7 @@ public final class NodeApi {
     private final QueryPhase queryPhase;
     private final CallStreams streams;
     private final Services services;
+    private final NodeStatistics nodeStatistics;
     private final Runnable sample;
     private final NodeGauges gauges;
     private final OpenSearchMetrics openSearchMetrics;
@@ -107,7 +110,7 @@ public final class NodeApi {
                 ledger);
         ShardStatistics statistics = new ShardStatistics(cache);
         Scripts scripts = new Scripts(state::awaitVersion, NativeTexts.WORKER::trial);
-        NodeStatistics nodeStatistics = new NodeStatistics(sources, metrics.sampler(), scripts, storage.fileCache());
+        this.nodeStatistics = new NodeStatistics(sources, metrics.sampler(), scripts, storage.fileCache());
         this.sample = () -> nodeStatistics.sample(() ->
                 RepositoryMetrics.sample(storage.repositories().counters(), storage.fileCache(), lifecycle.remote()));
         this.openSearchMetrics = new OpenSearchMetrics(settings.name(), nodeId, sources, statistics);
@@ -179,6 +182,11 @@ public final class NodeApi {
     /** For the node's gRPC server. */
     public Services services() {
         return services;
+    }
+
+    /** Says who uses what on this node. */
+    public List<WorkloadUsage> workloads() {
+        return nodeStatistics.workloads();
     }
 
     /** For further gauges of the node. */

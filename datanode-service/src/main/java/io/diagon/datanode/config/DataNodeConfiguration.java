@@ -117,7 +117,8 @@ class DataNodeConfiguration {
             Environment environment,
             ObjectProvider<PrometheusRegistry> prometheus) {
         return ServiceCollector.register(
-                new ServiceCollector.Labelled(cluster, node.name(), "data-node"), environment, prometheus);
+                        new ServiceCollector.Labelled(cluster, node.name(), "data-node"), environment, prometheus)
+                .withWorkloads(node.api()::workloads, prometheus);
     }
 
     /** UP when the node is in the cluster, has reopened the copies from its disk, and is not shutting down. */

@@ -1,5 +1,6 @@
 package io.diagon.metrics;
 
+import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot;
 import io.prometheus.metrics.model.snapshots.GaugeSnapshot.GaugeDataPointSnapshot;
 import io.prometheus.metrics.model.snapshots.InfoSnapshot;
@@ -53,6 +54,22 @@ public final class Samples {
                         .labels(labels(labels))
                         .value(value.doubleValue())
                         .build());
+        return this;
+    }
+
+    /**
+     * Adds a counter with one series for each value of a label.
+     *
+     * @param name without the suffix {@code _total}
+     */
+    public Samples counter(String name, String help, String label, Map<String, ? extends Number> values) {
+        CounterSnapshot.Builder family =
+                CounterSnapshot.builder().name(prefix + name).help(help);
+        values.forEach((key, value) -> family.dataPoint(CounterSnapshot.CounterDataPointSnapshot.builder()
+                .labels(labels(label, key))
+                .value(value.doubleValue())
+                .build()));
+        others.add(family.build());
         return this;
     }
 

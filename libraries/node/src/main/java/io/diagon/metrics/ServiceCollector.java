@@ -3,16 +3,19 @@ package io.diagon.metrics;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.diagon.cluster.BuildVersion;
+import io.diagon.protocol.shard.WorkloadUsage;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -49,6 +52,13 @@ public final class ServiceCollector implements MultiCollector {
         ServiceCollector collector = new ServiceCollector(self, configuration);
         prometheus.ifAvailable(registry -> registry.register(collector));
         return collector;
+    }
+
+    /** Adds the metrics of a ledger to the registry, with the labels of this service. */
+    public ServiceCollector withWorkloads(
+            Supplier<List<WorkloadUsage>> entries, ObjectProvider<PrometheusRegistry> prometheus) {
+        prometheus.ifAvailable(registry -> registry.register(new WorkloadCollector(self, entries)));
+        return this;
     }
 
     @Override

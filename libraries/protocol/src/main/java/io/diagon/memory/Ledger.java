@@ -1,11 +1,14 @@
 package io.diagon.memory;
 
 import io.diagon.protocol.shard.WorkloadUsage;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
@@ -112,6 +115,18 @@ public final class Ledger {
 
     private static void addHeld(WorkloadUsage.Builder usage, String item, long amount) {
         usage.putHeld(item, usage.getHeldOrDefault(item, 0) + amount);
+    }
+
+    /** By the name of the group in statistics. These name no user and no token. The default group is always there. */
+    public static SortedMap<String, List<WorkloadUsage>> byGroup(Collection<WorkloadUsage> entries) {
+        SortedMap<String, List<WorkloadUsage>> groups = new TreeMap<>();
+        groups.put(Sender.DEFAULT_GROUP, new ArrayList<>());
+        for (WorkloadUsage usage : entries) {
+            boolean isDefault = usage.getGroup().isEmpty() || usage.getGroup().startsWith(Sender.REMOTE_GROUP);
+            groups.computeIfAbsent(isDefault ? Sender.DEFAULT_GROUP : usage.getGroup(), _ -> new ArrayList<>())
+                    .add(usage);
+        }
+        return groups;
     }
 
     /** Adds up entries, also those of several processes. The result names no group and no user. */

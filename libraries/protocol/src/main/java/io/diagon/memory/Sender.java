@@ -19,6 +19,11 @@ public record Sender(
     /** The weight of a user without a group, and of a group without a share of CPU. */
     public static final double DEFAULT_CPU = 0.1;
 
+    /** Statistics show the users without a group under this name, as in OpenSearch. */
+    public static final String DEFAULT_GROUP = "DEFAULT_WORKLOAD_GROUP";
+    /** Begins the id of the group of another cluster's users. The name of its token follows. */
+    public static final String REMOTE_GROUP = "remote:";
+
     /** No realm begins with it, and no id of a group has it. */
     private static final String SEPARATOR = "\t";
 

@@ -175,6 +175,11 @@ public final class ClusterSettings {
             "",
             ValueType.text(),
             "new indices get it as `index.remote_store.repository`");
+    public static final Setting<String> WORKLOAD_MODE = ALL.dynamic(
+            "wlm.workload_group.mode",
+            "enabled",
+            ValueType.choice("enabled", "monitor_only", "disabled"),
+            "the shares of [workload groups](../guides/workload-groups.md) apply only with `enabled`");
     public static final Setting<Duration> SWEEP_INTERVAL = ALL.dynamic(
             "cluster.remote_store.sweep_interval",
             "1h",

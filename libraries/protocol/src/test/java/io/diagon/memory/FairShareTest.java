@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class FairShareTest {
     private final FairShare share = new Ledger().share(Ledger.Item.REQUEST_BYTES, () -> 1000);
@@ -21,6 +23,16 @@ class FairShareTest {
 
         share.release("first", 800);
         assertThat(takeAll("first")).isEqualTo(640);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void noUserExhaustsAnItemOfTheLedger(Ledger.Item item) {
+        Ledger ledger = new Ledger();
+        FairShare ofItem = ledger.share(item, () -> 10);
+        assertThat(ofItem.acquireUpTo("greedy", 10)).isEqualTo(8);
+        assertThat(ofItem.tryAcquire("other", 1)).isTrue();
+        assertThat(Ledger.sum(ledger.usage()).getHeldMap()).containsEntry(item.label(), 9L);
     }
 
     @Test

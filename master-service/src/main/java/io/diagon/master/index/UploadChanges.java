@@ -128,8 +128,9 @@ public final class UploadChanges {
     static void requireSameRepository(IndexMetadata before, IndexMetadataOrBuilder after) {
         String name = Uploads.repository(before);
         if (!name.isEmpty() && !name.equals(Uploads.repository(after))) {
-            throw invalid("[" + IndexSettings.REPOSITORY.name() + "] of index [" + before.getName()
-                    + "] cannot change from [" + name + "]; block its writes, take a snapshot, " + "and restore that with another value");
+            throw invalid(
+                    "[" + IndexSettings.REPOSITORY.name() + "] of index [" + before.getName() + "] cannot change from ["
+                            + name + "]; block its writes, take a snapshot, " + "and restore that with another value");
         }
     }
 }

@@ -68,6 +68,36 @@ class SecureSnapshotTest extends SecureClusterTest {
     }
 
     @Test
+    void aCopyInheritsNoRepositoryAndAnIndexCanLeaveIt() {
+        Client heir = user("heir", LedgerTest.ROLE.formatted(""));
+        ADMIN.ok("PUT", "/_snapshot/bucket", "{\"type\": \"fs\", \"settings\": {\"location\": \"left\"}}");
+        ADMIN.ok("PUT", "/uploaded", """
+    {"settings": {"remote_store": {"repository": "bucket", "upload_interval": "1s"},
+                  "store.data_locality": "partial"}}""");
+        ADMIN.ok("PUT", "/uploaded/_doc/1?refresh", "{}");
+        ADMIN.ok("PUT", "/_snapshot/bucket/uploads?wait_for_completion=true", "{\"indices\": \"uploaded\"}");
+        ADMIN.ok("PUT", "/uploaded/_doc/2", "{}");
+        ADMIN.ok("PUT", "/uploaded/_block/write", "");
+        ADMIN.ok("PUT", "/_snapshot/r/move?wait_for_completion=true", "{\"indices\": \"uploaded\"}");
+        String restore = "/_snapshot/r/move/_restore?wait_for_completion=true";
+
+        assertThat(List.of(
+                        heir.send("POST", "/uploaded/_clone/heir", "").body(),
+                        heir.send("POST", restore, "{\"rename_pattern\": \".+\", \"rename_replacement\": \"heir\"}")
+                                .body()))
+                .allMatch(body -> body.contains("no permissions for [cluster:admin/snapshot/create]"));
+
+        ADMIN.ok("POST", "/uploaded/_close", "");
+        ADMIN.ok("POST", restore, """
+    {"index_settings": {"index.remote_store.repository": "", "index.blocks.write": false}}""");
+        ADMIN.ok("PUT", "/uploaded/_doc/3?refresh", "{}");
+        assertThat(ADMIN.ok("GET", "/uploaded/_settings", "").toString()).doesNotContain("bucket");
+        assertThat(ADMIN.ok("GET", "/uploaded/_count", "").path("count").asInt())
+                .isEqualTo(3);
+        ADMIN.ok("DELETE", "/uploaded", "");
+    }
+
+    @Test
     void onlyUsersWhoMayTakeSnapshotsChooseTheRepositoryOfAnIndex() {
         Client owner = user("owner", """
             {"cluster_permissions": ["cluster:admin/snapshot/restore", "*template*", "*/ism/*"],

@@ -8,8 +8,8 @@ public final class ClusterContents {
     private ClusterContents() {}
 
     /**
-     * Deletes indices, repositories, templates, pipelines, stored code, policies, open searches and settings. Users and
-     * roles stay.
+     * Deletes indices, repositories, templates, pipelines, stored code, policies, workload groups, open searches and
+     * settings. Users and roles stay.
      */
     public static void delete(RestClient rest) {
         JsonNode settings = rest.get("/_cluster/settings");
@@ -39,6 +39,10 @@ public final class ClusterContents {
                         policy.at("/sm_policy/name").asString(policy.path("_id").asString());
                 rest.ok("DELETE", policies + "/" + name, "");
             }
+        }
+        for (JsonNode group :
+                rest.send("GET", "/_wlm/workload_group", "").json().path("workload_groups")) {
+            rest.ok("DELETE", "/_wlm/workload_group/" + group.path("name").asString(), "");
         }
         JsonNode scripts = rest.get("/_cluster/state/metadata").at("/metadata/stored_scripts");
         scripts.propertyNames().forEach(name -> rest.ok("DELETE", "/_scripts/" + name, ""));

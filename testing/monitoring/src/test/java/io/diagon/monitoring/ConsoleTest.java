@@ -108,6 +108,16 @@ class ConsoleTest {
     }
 
     @Test
+    void theUsageOfWorkloadGroupsIsShown() {
+        rest.put("/_wlm/workload_group", """
+    {"name": "shop", "resiliency_mode": "soft", "resource_limits": {"cpu": 0.4}}""");
+        try (Browser browser = new Browser(rest.base())) {
+            browser.open("/_console/#/workloads");
+            browser.await(".workloads td", "cpu 40 %");
+        }
+    }
+
+    @Test
     void expensiveSearchesAndSlowLogsAreShown() {
         rest.put("/_cluster/settings", "{\"persistent\": {\"search.insights.top_queries.cpu.top_n_size\": 100}}");
         rest.put("/films/_settings", "{\"search.slowlog.threshold.query.warn\": \"0ms\"}");

@@ -32,6 +32,7 @@ class DashboardsTest {
                         "indexing-and-durability.json",
                         "data-nodes.json",
                         "object-storage.json",
+                        "workloads.json",
                         "master.json");
     }
 

@@ -17,7 +17,7 @@ import org.springframework.stereotype.Component;
  */
 @Component
 final class UnsupportedEndpoint implements RestEndpoint {
-    private static final List<String> APIS = List.of("_plugins", "_security", "_wlm", "_insights", "_list/wlm_stats");
+    private static final List<String> APIS = List.of("_plugins", "_security", "_insights", "_rules");
     private static final List<RestMethod> METHODS = List.of(
             RestMethod.GET, RestMethod.HEAD, RestMethod.POST, RestMethod.PUT, RestMethod.DELETE, RestMethod.PATCH);
 

@@ -111,8 +111,8 @@ final class IndexEndpoint implements RestEndpoint {
         request.access().checkAliasesOfNew(name, command.getAliasesMap().keySet());
         int copies = request.get(
                 TimeoutParameters.ACTIVE_SHARDS, IndexSettings.WAIT_FOR_ACTIVE_SHARDS.in(command.getSettingsMap()));
-        boolean active =
-                commands.as(request.access()).create(command, copies, TimeoutParameters.master(request), TimeoutParameters.nodes(request));
+        boolean active = commands.as(request.access())
+                .create(command, copies, TimeoutParameters.master(request), TimeoutParameters.nodes(request));
         return RestResponse.object(json -> {
             json.writeBooleanProperty("acknowledged", true);
             json.writeBooleanProperty("shards_acknowledged", active);

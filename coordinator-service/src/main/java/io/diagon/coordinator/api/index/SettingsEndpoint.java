@@ -97,8 +97,9 @@ final class SettingsEndpoint implements RestEndpoint {
         Json nested = body.members().size() == 1 ? body.members().get("settings") : null;
         List<IndexMetadata> indices = resolve(request, IndexParameters.EXISTING);
         SettingsParser.Parsed settings = SettingsParser.parse(nested == null ? body : nested);
-        commands.as(request.access()).putSettings(
-                indices, settings, request.get(PRESERVE_EXISTING, false), TimeoutParameters.master(request));
+        commands.as(request.access())
+                .putSettings(
+                        indices, settings, request.get(PRESERVE_EXISTING, false), TimeoutParameters.master(request));
         return RestResponse.acknowledged(broadcast.awaitMappings(commands.state(), indices));
     }
 }

@@ -123,7 +123,8 @@ final class TemplateEndpoint implements RestEndpoint, ResourceType.Owner {
         if (request.has(ORDER) && body.find("order").isEmpty()) {
             template = template.toBuilder().setPriority(request.get(ORDER, 0L)).build();
         }
-        commands.as(request.access()).putTemplate(template, request.get(CREATE, false), TimeoutParameters.master(request));
+        commands.as(request.access())
+                .putTemplate(template, request.get(CREATE, false), TimeoutParameters.master(request));
         return RestResponse.acknowledged(true);
     }
 

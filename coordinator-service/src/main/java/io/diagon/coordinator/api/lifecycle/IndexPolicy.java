@@ -225,8 +225,6 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
                         || Stream.of("snapshot", "rollover").anyMatch(action -> same.has(action) && !old.has(action)));
     }
 
-    
-
     boolean deletes() {
         return states.values().stream().anyMatch(state -> state.has("delete"));
     }

@@ -1,6 +1,5 @@
 package io.diagon.coordinator.api.lifecycle;
 
-import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.ResourceType;
 import io.diagon.coordinator.http.Parameter;
@@ -14,6 +13,7 @@ import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.protocol.lifecycle.PolicyRun;
 import java.util.Comparator;
@@ -87,7 +87,8 @@ final class PolicyEndpoint implements RestEndpoint, ResourceType.Owner {
         request.json().allowOnly("policy", "policy");
         Json policy = request.json().required("policy");
         // Its templates can attach it to any index.
-IndexPolicy.parse(policy).authorize(IndexMetadata.newBuilder().setName("*").build(), request.access());
+        IndexPolicy.parse(policy)
+                .authorize(IndexMetadata.newBuilder().setName("*").build(), request.access());
         return put(Policy.Kind.INDEX, policy, request);
     }
 

@@ -127,7 +127,8 @@ final class ResizeEndpoint implements RestEndpoint {
                                 .removed());
         int copies = request.get(TimeoutParameters.ACTIVE_SHARDS, 1);
         Duration timeout = TaskRunner.timeout(request);
-        commands.as(request.access()).execute(ClusterCommand.newBuilder().setResize(command), TimeoutParameters.master(request));
+        commands.as(request.access())
+                .execute(ClusterCommand.newBuilder().setResize(command), TimeoutParameters.master(request));
         return tasks.run(
                 request,
                 ACTION,

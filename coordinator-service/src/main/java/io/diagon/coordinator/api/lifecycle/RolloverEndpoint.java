@@ -56,8 +56,9 @@ final class RolloverEndpoint implements RestEndpoint {
         boolean rolls = plan.isDue() && !isDryRun;
         int copies = request.get(TimeoutParameters.ACTIVE_SHARDS, 1);
         if (rolls) {
-            commands.as(request.access()).execute(
-                    ClusterCommand.newBuilder().setRollover(plan.command()), TimeoutParameters.master(request));
+            commands.as(request.access())
+                    .execute(
+                            ClusterCommand.newBuilder().setRollover(plan.command()), TimeoutParameters.master(request));
         }
         boolean isApplied = rolls && broadcast.awaitMappings(commands.state(), List.of(plan.oldIndex()));
         boolean isActive = rolls && commands.awaitCopies(plan.newIndex(), copies, TimeoutParameters.nodes(request));

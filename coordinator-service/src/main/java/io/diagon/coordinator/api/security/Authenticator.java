@@ -66,6 +66,7 @@ public final class Authenticator implements AutoCloseable {
                     Action.NODES_INFO,
                     Action.NODES_STATS,
                     Action.NODES_USAGE,
+                    Action.WORKLOAD_STATS,
                     Action.TOP_QUERIES)));
 
     /** The users of one version of the resources. */

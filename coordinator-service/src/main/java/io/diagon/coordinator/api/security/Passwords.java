@@ -1,6 +1,5 @@
 package io.diagon.coordinator.api.security;
 
-import java.util.OptionalLong;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.github.benmanes.caffeine.cache.Cache;
@@ -14,10 +13,9 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Objects;
-import java.util.Set;
+import java.util.OptionalLong;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -43,7 +41,7 @@ public final class Passwords implements AutoCloseable {
     private static final int MAX_BYTES = 72;
 
     /** Nobody guesses so many characters over a network. Once such a password is cached, it needs no turn. */
-private static final int LONG_PASSWORD = 24;
+    private static final int LONG_PASSWORD = 24;
 
     private static final int FAILURES_OF_SUSPECT = 3;
     private static final int FIRST_ATTEMPTS = 2;
@@ -60,12 +58,14 @@ private static final int LONG_PASSWORD = 24;
     private final ExecutorService paced = threads("paced-password-checks", 1, 8);
     private final Cache<String, CompletableFuture<Boolean>> results =
             Caffeine.newBuilder().maximumSize(CACHED).executor(Runnable::run).build();
-    private final LongSupplier nanoClock; private final Cache<String, Guesses> guesses;
+    private final LongSupplier nanoClock;
+    private final Cache<String, Guesses> guesses;
     private final Cache<String, Integer> failures;
     private volatile long lastCheckNanos;
 
     public Passwords(LongSupplier nanoClock) {
-        this.nanoClock = nanoClock; guesses = expiringCache(nanoClock);
+        this.nanoClock = nanoClock;
+        guesses = expiringCache(nanoClock);
         failures = expiringCache(nanoClock);
     }
 
@@ -110,20 +110,39 @@ private static final int LONG_PASSWORD = 24;
         String client = address + ' ' + user;
         String key = sha256(salt + hash + user + ':' + password);
         CompletableFuture<Boolean> result = results.getIfPresent(key);
-        if (result != null && result.state() == Future.State.SUCCESS && result.resultNow() && (password.length() >= LONG_PASSWORD || guesses.getIfPresent(client) == null)) {
+        if (result != null
+                && result.state() == Future.State.SUCCESS
+                && result.resultNow()
+                && (password.length() >= LONG_PASSWORD || guesses.getIfPresent(client) == null)) {
             return result;
         }
         // A guess counts before it is checked. Otherwise a client could try the cache without waiting for bcrypt.
         Guesses tried = guessesOf(client);
-return awaitTurn(tried, key).thenCompose(_ -> results.get(key, _ -> start(address, password, hash, tried.count() <= FIRST_ATTEMPTS)).whenComplete((isRight, rejected) -> {
-if (rejected != null) { results.invalidate(key); } else if (isRight) { tried.refund(key); } })); }
+        return awaitTurn(tried, key)
+                .thenCompose(_ -> results.get(key, _ -> start(address, password, hash, tried.count() <= FIRST_ATTEMPTS))
+                        .whenComplete((isRight, rejected) -> {
+                            if (rejected != null) {
+                                results.invalidate(key);
+                            } else if (isRight) {
+                                tried.refund(key);
+                            }
+                        }));
+    }
 
-private Guesses guessesOf(String client) { return guesses.get(client, _ -> new Guesses(nanoClock.getAsLong())); }
+    private Guesses guessesOf(String client) {
+        return guesses.get(client, _ -> new Guesses(nanoClock.getAsLong()));
+    }
 
-private CompletableFuture<Boolean> awaitTurn(Guesses tried, String key) {
-OptionalLong delay = tried.reserve(key, nanoClock.getAsLong());
-if (delay.isEmpty()) { return CompletableFuture.failedFuture(tooMany()); }
-return delay.getAsLong() == 0 ? CompletableFuture.completedFuture(true) : CompletableFuture.supplyAsync(() -> true, CompletableFuture.delayedExecutor(delay.getAsLong(), TimeUnit.NANOSECONDS)); }
+    private CompletableFuture<Boolean> awaitTurn(Guesses tried, String key) {
+        OptionalLong delay = tried.reserve(key, nanoClock.getAsLong());
+        if (delay.isEmpty()) {
+            return CompletableFuture.failedFuture(tooMany());
+        }
+        return delay.getAsLong() == 0
+                ? CompletableFuture.completedFuture(true)
+                : CompletableFuture.supplyAsync(
+                        () -> true, CompletableFuture.delayedExecutor(delay.getAsLong(), TimeUnit.NANOSECONDS));
+    }
 
     /**
      * Applies the limit of guesses to a password that another server checks.
@@ -132,7 +151,8 @@ return delay.getAsLong() == 0 ? CompletableFuture.completedFuture(true) : Comple
      */
     <T> CompletableFuture<T> checkElsewhere(
             String address, String user, String password, Function<String, CompletableFuture<T>> check) {
-        Guesses tried = guessesOf("directory:" + address + ' ' + LdapLogins.fold(user)); String key = sha256(salt + user + ':' + password);
+        Guesses tried = guessesOf("directory:" + address + ' ' + LdapLogins.fold(user));
+        String key = sha256(salt + user + ':' + password);
         return awaitTurn(tried, key).thenCompose(_ -> check.apply(key)).whenComplete((_, failure) -> {
             if (failure == null || NodeCall.failure(failure).code() == ErrorCode.LOGIN_UNAVAILABLE) {
                 tried.refund(key);

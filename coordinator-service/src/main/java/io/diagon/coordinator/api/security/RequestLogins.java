@@ -6,7 +6,9 @@ import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.access.AuditLog;
 import io.diagon.coordinator.core.access.Identity;
+import io.diagon.coordinator.core.access.Senders;
 import io.diagon.coordinator.core.access.Tenants;
+import io.diagon.coordinator.core.access.resources.ResourceKind;
 import io.diagon.coordinator.core.access.resources.SecurityStore;
 import io.diagon.coordinator.core.access.resources.Tenancy;
 import io.diagon.coordinator.core.index.IndexOptions;
@@ -16,6 +18,7 @@ import io.diagon.coordinator.http.Peer;
 import io.diagon.coordinator.http.RestSecurity;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.CurrentUser;
 import io.diagon.protocol.worker.ForwardedUser;
 import io.diagon.protocol.worker.ResponsePart;
 import io.netty.channel.Channel;
@@ -124,7 +127,8 @@ public final class RequestLogins implements RestSecurity {
     @Override
     public Login forwarded(HttpRequest request, ForwardedUser user, String address) {
         AuditLog.Request logged = new AuditLog.Request(address, request.method().name(), request.uri());
-        return new Accepted(authenticator.forwarded(user), tenantOf(request), logged, new Peer(address, null));
+        return new Accepted(
+                authenticator.forwarded(user), CurrentUser.name(), tenantOf(request), logged, new Peer(address, null));
     }
 
     private static String tenantOf(HttpRequest request) {
@@ -174,7 +178,7 @@ public final class RequestLogins implements RestSecurity {
                         user -> remoteUser == null ? user : authenticator.remoteUser(user, remoteUser, request.uri()))
                 .whenComplete((user, failure) -> {
                     if (failure == null) {
-                        login.complete(new Accepted(user, tenant, logged, peer));
+                        login.complete(accept(user, tenant, request.headers().get(Senders.HEADER), logged, peer));
                         return;
                     }
                     SearchException refusal = refusal(failure);
@@ -186,6 +190,15 @@ public final class RequestLogins implements RestSecurity {
                                     TimeUnit.NANOSECONDS);
                 });
         return login;
+    }
+
+    private Login accept(Identity user, String tenant, @Nullable String group, AuditLog.Request logged, Peer peer) {
+        try {
+            String sender = Senders.keyOf(user, store.current().all(ResourceKind.ROLES), group, state.get());
+            return new Accepted(user, sender, tenant, logged, peer);
+        } catch (SearchException refusal) {
+            return new Refused(refusal, BASIC_CHALLENGE);
+        }
     }
 
     private boolean needsPrivateTenant(Identity user, String tenant) {
@@ -261,6 +274,7 @@ public final class RequestLogins implements RestSecurity {
 
     private final class Accepted implements Login {
         private final Identity user;
+        private final String sender;
         private final String tenant;
         private final AuditLog.Request request;
         private final Peer peer;
@@ -271,7 +285,8 @@ public final class RequestLogins implements RestSecurity {
 
         private final Set<String> matched = new ConcurrentSkipListSet<>();
 
-        Accepted(Identity user, String tenant, AuditLog.Request request, Peer peer) {
+        Accepted(Identity user, String sender, String tenant, AuditLog.Request request, Peer peer) {
+            this.sender = sender;
             this.peer = peer;
             this.tenant = tenant;
             this.user = user;
@@ -302,7 +317,7 @@ public final class RequestLogins implements RestSecurity {
 
         @Override
         public String user() {
-            return user.principal();
+            return sender;
         }
 
         @Override

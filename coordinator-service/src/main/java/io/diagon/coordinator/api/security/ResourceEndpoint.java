@@ -171,6 +171,9 @@ final class ResourceEndpoint implements RestEndpoint {
         }
         T resource = ResourceKind.read(json, kind.type());
         ResourceRules.check(name, resource, known);
+        if (resource instanceof Resource.Role role) {
+            store.requireGroupOf(role);
+        }
         if (resource instanceof AuthenticationConfig config) {
             AuthenticationConfig.Domains domains = config.domains();
             domains.issuers().values().forEach(JwtVerifier::new);

@@ -101,7 +101,8 @@ final class NamedResources {
         if (objects.stream()
                 .anyMatch(object ->
                         Objects.requireNonNull(types.get(object.kind())).actsOnIndices())) {
-            access.requireEverywhere(Action.SEARCH, Action.DELETE_INDEX, Action.PUT_SETTINGS, Action.CHANGE_ALIASES); access.require(Action.CREATE_SNAPSHOT);
+            access.requireEverywhere(Action.SEARCH, Action.DELETE_INDEX, Action.PUT_SETTINGS, Action.CHANGE_ALIASES);
+            access.require(Action.CREATE_SNAPSHOT);
         }
         return selected.build();
     }

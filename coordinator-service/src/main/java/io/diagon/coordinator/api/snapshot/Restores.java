@@ -236,10 +236,9 @@ public final class Restores {
         return index.setManaged(keepsPolicy ? source.getManaged() : ManagedIndex.getDefaultInstance());
     }
 
-    
-
     private static Map<String, String> settings(IndexMetadata source, Json body) {
-        SettingsParser.Parsed asked = SettingsParser.parse(body.find("index_settings").orElse(Json.EMPTY_OBJECT));
+        SettingsParser.Parsed asked =
+                SettingsParser.parse(body.find("index_settings").orElse(Json.EMPTY_OBJECT));
         if (asked.analysis().getSerializedSize() > 0) {
             throw refused("cannot modify setting [index.analysis] on restore");
         }

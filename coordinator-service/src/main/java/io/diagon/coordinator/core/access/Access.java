@@ -9,8 +9,6 @@ import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.search.SearchContext;
-import io.diagon.settings.ClusterSettings;
-import io.diagon.settings.IndexSettings;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -161,8 +159,6 @@ public record Access(
         IndexMetadata index = IndexMetadata.newBuilder().setName(name).build();
         aliases.forEach(alias -> checkAlias(alias, index));
     }
-
-    
 
     /**
      * Checks a resize. The copy has none of the rules of its source, so the user must be allowed to read all of the

@@ -124,6 +124,13 @@ public enum Action {
     IMPORT_DANGLING(Scope.CLUSTER, "cluster:admin/indices/dangling/import"),
     DELETE_DANGLING(Scope.CLUSTER, "cluster:admin/indices/dangling/delete"),
 
+    // Workload groups
+    CREATE_WORKLOAD_GROUP(Scope.CLUSTER, "cluster:admin/opensearch/wlm/workload_group/_create"),
+    GET_WORKLOAD_GROUP(Scope.CLUSTER, "cluster:admin/opensearch/wlm/workload_group/_get"),
+    UPDATE_WORKLOAD_GROUP(Scope.CLUSTER, "cluster:admin/opensearch/wlm/workload_group/_update"),
+    DELETE_WORKLOAD_GROUP(Scope.CLUSTER, "cluster:admin/opensearch/wlm/workload_group/_delete"),
+    WORKLOAD_STATS(Scope.CLUSTER, "cluster:monitor/wlm/stats"),
+
     // Templates and stored code
     PUT_TEMPLATE(Scope.CLUSTER, "indices:admin/template/put"),
     GET_TEMPLATE(Scope.CLUSTER, "indices:admin/template/get"),

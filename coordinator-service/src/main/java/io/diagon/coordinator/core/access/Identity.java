@@ -30,6 +30,8 @@ public record Identity(
         Privileges privileges,
         ForwardedUser origin) {
     public static final String INTERNAL = "internal";
+    /** Begins the realm of a user of another cluster. */
+    static final String REMOTE = "remote:";
 
     /** Every client while security is off, and the coordinator itself. */
     public static final Identity UNRESTRICTED = of("", "", Privileges.ALL);
@@ -103,7 +105,7 @@ public record Identity(
      */
     public Identity through(Identity token) {
         return new Identity(
-                "remote:" + realm,
+                REMOTE + realm,
                 token.name + ':' + name,
                 backendRoles,
                 roles,

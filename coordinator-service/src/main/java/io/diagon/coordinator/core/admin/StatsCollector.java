@@ -160,6 +160,17 @@ public final class StatsCollector {
                 this::own);
     }
 
+    /** The entries of the ledgers of these data nodes. */
+    Collected workloads(Collection<Node> nodes) {
+        return collect(
+                Maps.toMap(
+                        nodes,
+                        _ -> NodeStatsRequest.newBuilder()
+                                .setOnlyWorkloads(true)
+                                .build()),
+                waitForNodes);
+    }
+
     private NodeStats own() {
         return NodeStats.newBuilder().setHost(ProcessCounters.read(breaker)).build();
     }

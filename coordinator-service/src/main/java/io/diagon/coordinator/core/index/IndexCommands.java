@@ -1,9 +1,9 @@
 package io.diagon.coordinator.core.index;
 
-import io.diagon.coordinator.core.access.Access;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.Uploads;
+import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.MasterClient;
 import io.diagon.error.ErrorCode;
@@ -37,19 +37,25 @@ public final class IndexCommands {
     private static final int MAX_ID_BYTES = 512;
 
     private final ClusterStateWatcher watcher;
-    private final MasterClient master; private final Access access;
+    private final MasterClient master;
+    private final Access access;
 
-    public IndexCommands(ClusterStateWatcher watcher, MasterClient master) { this(watcher, master, Access.GUEST); }
+    public IndexCommands(ClusterStateWatcher watcher, MasterClient master) {
+        this(watcher, master, Access.GUEST);
+    }
 
-private IndexCommands(ClusterStateWatcher watcher, MasterClient master, Access access) { this.access = access;
+    private IndexCommands(ClusterStateWatcher watcher, MasterClient master, Access access) {
+        this.access = access;
         this.watcher = watcher;
         this.master = master;
     }
 
     /** Only the commands of the result may give an index a repository, if this user has the permission. */
-public IndexCommands as(Access user) { return new IndexCommands(watcher, master, user); }
+    public IndexCommands as(Access user) {
+        return new IndexCommands(watcher, master, user);
+    }
 
-/** The newest state that this coordinator knows. Does not ask the master. */
+    /** The newest state that this coordinator knows. Does not ask the master. */
     public ClusterState state() {
         return watcher.current();
     }
@@ -87,7 +93,8 @@ public IndexCommands as(Access user) { return new IndexCommands(watcher, master,
 
     /** Returns when this coordinator has the resulting cluster state. */
     public void execute(ClusterCommand.Builder command, Duration timeout) {
-        RepositoryPermission.check(state(), command.build(), access); master.execute(command.build(), timeout);
+        RepositoryPermission.check(state(), command.build(), access);
+        master.execute(command.build(), timeout);
     }
 
     /** Waits until the state satisfies the condition. Returns false if the timeout passes first. */

@@ -146,7 +146,7 @@ final class BuiltInResources {
 
     private static Map.Entry<String, Role> role(
             String name, String description, List<String> cluster, IndexPermission... indices) {
-        return Map.entry(name, new Role(cluster, List.of(indices), List.of(), description));
+        return Map.entry(name, new Role(cluster, List.of(indices), List.of(), description, ""));
     }
 
     private static Map.Entry<String, Role> writing(String tenants, Map.Entry<String, Role> named) {
@@ -154,7 +154,12 @@ final class BuiltInResources {
         TenantPermission permission = new TenantPermission(List.of(tenants), List.of(TenantPermission.WRITE));
         return Map.entry(
                 named.getKey(),
-                new Role(role.clusterPermissions(), role.indexPermissions(), List.of(permission), role.description()));
+                new Role(
+                        role.clusterPermissions(),
+                        role.indexPermissions(),
+                        List.of(permission),
+                        role.description(),
+                        ""));
     }
 
     private static IndexPermission on(List<String> indices, String... actions) {

@@ -36,12 +36,16 @@ public sealed interface Resource
         }
     }
 
-    /** @param clusterPermissions patterns of actions, and names of action groups */
+    /**
+     * @param clusterPermissions patterns of actions, and names of action groups
+     * @param workloadGroup empty: none. Version 1.0 refuses the member, so it is not stored then
+     */
     record Role(
             List<String> clusterPermissions,
             List<IndexPermission> indexPermissions,
             List<TenantPermission> tenantPermissions,
-            String description)
+            String description,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) String workloadGroup)
             implements Resource {}
 
     /**

@@ -119,6 +119,14 @@ public final class SecurityStore {
         FeatureLevels.requireReached(watcher.current().featureLevel(), FeatureLevels.VERSION_1_1, feature);
     }
 
+    /** A misspelt group would free the users of a role from its rules. Groups need a finished upgrade. */
+    public void requireGroupOf(Resource.Role role) {
+        if (!role.workloadGroup().isEmpty()
+                && WorkloadGroup.find(watcher.current(), role.workloadGroup()).isEmpty()) {
+            throw SearchException.invalid("no such workload group [" + role.workloadGroup() + "]");
+        }
+    }
+
     /** Stores resources of a snapshot. */
     public void restore(List<SecurityResource> resources) {
         change(known -> {

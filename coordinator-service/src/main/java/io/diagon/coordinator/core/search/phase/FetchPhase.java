@@ -15,7 +15,6 @@ import io.diagon.coordinator.core.search.model.SearchPlan;
 import io.diagon.coordinator.core.search.model.ShardQueryResult;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.memory.CurrentUser;
 import io.diagon.memory.HeapArrays;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.node.NodeFetchRequest;
@@ -180,7 +179,7 @@ final class FetchPhase {
         NodeFetchRequest.Builder request = NodeFetchRequest.newBuilder()
                 .setFetchSpec(spec)
                 .setScriptMillis(Deadline.UNLIMITED.toMillis())
-                .setUser(CurrentUser.name())
+                .setUser(plan.request().caller().memory().user())
                 .addAllStatsGroups(plan.body().getStatsGroupsList());
         for (PlannedShard shard : group.shards()) {
             ShardFetch fetch = get(shard.ordinal());
