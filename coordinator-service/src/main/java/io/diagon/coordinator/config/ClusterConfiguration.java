@@ -8,8 +8,10 @@ import io.diagon.coordinator.core.cluster.MasterHttpSource;
 import io.diagon.coordinator.core.cluster.NodeConnections;
 import io.diagon.coordinator.core.cluster.Registration;
 import io.diagon.coordinator.core.worker.FrontClient;
+import io.diagon.coordinator.core.worker.NodeProcesses;
 import io.diagon.kubernetes.DynamicSettings;
 import io.diagon.tls.NetworkSettings;
+import io.diagon.worker.Supervisor;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.TimeGauge;
@@ -68,6 +70,11 @@ class ClusterConfiguration {
         resources.setLoopResources(loops);
         resources.setShutdownQuietPeriod(Duration.ZERO);
         return resources;
+    }
+
+    @Bean
+    NodeProcesses nodeProcesses(@Nullable Supervisor supervisor, @Nullable FrontClient front) {
+        return new NodeProcesses(supervisor, front);
     }
 
     @Bean

@@ -4,8 +4,10 @@ import io.diagon.coordinator.core.access.AuditLog;
 import io.diagon.coordinator.core.access.resources.SecuritySource;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.Registration;
+import io.diagon.coordinator.core.tasks.TaskRegistry;
 import io.diagon.coordinator.core.worker.FrontClient;
 import io.diagon.coordinator.core.worker.FrontService;
+import io.diagon.coordinator.core.worker.NodeProcesses;
 import io.diagon.coordinator.http.WorkerRequests;
 import io.diagon.kubernetes.DynamicConfiguration;
 import io.diagon.memory.Ledger;
@@ -56,8 +58,8 @@ class FrontConfiguration {
     }
 
     @Bean
-    WorkerRequests workerRequests(Supervisor supervisor, ClusterStateWatcher watcher) {
-        return new WorkerRequests(supervisor, watcher::current);
+    WorkerRequests workerRequests(Supervisor supervisor, TaskRegistry tasks, ClusterStateWatcher watcher) {
+        return new WorkerRequests(supervisor, tasks, watcher::current);
     }
 
     @Bean
@@ -67,6 +69,7 @@ class FrontConfiguration {
             Registration registration,
             @Nullable DynamicConfiguration dynamic,
             ClusterStateWatcher watcher,
+            NodeProcesses processes,
             @Nullable SecuritySource security,
             @Nullable AuditLog audit)
             throws IOException {
@@ -79,7 +82,8 @@ class FrontConfiguration {
                 .filter(name -> !name.matches("spring\\.(config|main|profiles|application\\.pid).*|logging\\.file.*"))
                 .forEach(name -> properties.put(name, environment.resolvePlaceholders("${" + name + "}")));
         properties.put(NODE_ID, registration.id());
-        return new FrontService(properties, dynamic == null ? Map::of : dynamic::values, watcher, security, audit)
+        return new FrontService(
+                        properties, dynamic == null ? Map::of : dynamic::values, watcher, processes, security, audit)
                 .listen(supervisor.directory());
     }
 

@@ -26,6 +26,7 @@ import io.diagon.membership.MasterVersions;
 import io.diagon.memory.Ledger;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.script.ScriptThreads;
+import io.diagon.worker.Worker;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.jspecify.annotations.Nullable;
@@ -58,8 +59,8 @@ class WriteConfiguration {
     }
 
     @Bean
-    TaskRegistry taskRegistry(Registration registration, Ledger ledger) {
-        return new TaskRegistry(registration.id(), ledger);
+    TaskRegistry taskRegistry(Registration registration, @Nullable Worker worker, Ledger ledger) {
+        return new TaskRegistry(registration.id(), worker == null ? 0 : worker.number(), ledger);
     }
 
     @Bean

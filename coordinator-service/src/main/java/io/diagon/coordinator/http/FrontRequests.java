@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.tasks.TaskRegistry;
+import io.diagon.coordinator.core.worker.NodeProcesses;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
@@ -38,12 +40,22 @@ final class FrontRequests implements Worker.Handler {
     private static final Set<String> FRAMING = Set.of("content-length", "transfer-encoding", "connection");
 
     private final RestDispatcher dispatcher;
+    private final NodeProcesses processes;
+    private final TaskRegistry tasks;
     private final RestSecurity security;
     private final RequestBodies bodies;
     private final ClusterStateWatcher watcher;
 
-    FrontRequests(RestDispatcher dispatcher, RestSecurity security, RequestBodies bodies, ClusterStateWatcher watcher) {
+    FrontRequests(
+            RestDispatcher dispatcher,
+            NodeProcesses processes,
+            TaskRegistry tasks,
+            RestSecurity security,
+            RequestBodies bodies,
+            ClusterStateWatcher watcher) {
         this.dispatcher = dispatcher;
+        this.processes = processes;
+        this.tasks = tasks;
         this.security = security;
         this.bodies = bodies;
         this.watcher = watcher;
@@ -52,11 +64,19 @@ final class FrontRequests implements Worker.Handler {
     @Override
     public void handle(WorkerTask task, FrameSocket socket) throws IOException {
         ForwardedRequest forwarded = ForwardedRequest.parseFrom(socket.receive(WorkerRequests.MAX_PART_BYTES));
+        socket.send(
+                forwarded.hasQuestion() ? processes.handle(forwarded.getQuestion()) : answer(forwarded, task, socket));
+    }
+
+    /** Returns the last frame. So the request is counted, and no task any more, when its client has the response. */
+    private ByteString answer(ForwardedRequest forwarded, WorkerTask task, FrameSocket socket) throws IOException {
         HttpRequest request = new DefaultHttpRequest(
                 HttpVersion.HTTP_1_1, HttpMethod.valueOf(forwarded.getMethod()), forwarded.getUri());
         forwarded.getHeadersMap().forEach(request.headers()::set);
         try (RequestBodies.Body body = bodies.open(CurrentUser.name())) {
             task.onCancel(body.memory()::abandon);
+            tasks.registerForwarded(
+                    forwarded.getTask(), WorkerRequests.describe(request, forwarded.getAction()), task, body.memory());
             body.checkLength(HttpUtil.getContentLength(request, -1L));
             ByteString part;
             do {
@@ -66,8 +86,7 @@ final class FrontRequests implements Worker.Handler {
             if (forwarded.getOnlyDecodes()) {
                 BodyDecoder.of(request, RequestUri.parse(request.uri()).query(), body, null)
                         .decode(body);
-                socket.send(body.content());
-                return;
+                return body.content();
             }
             await(forwarded.getState());
             RestSecurity.Login login = security.forwarded(request, forwarded.getUser(), forwarded.getAddress());
@@ -75,9 +94,10 @@ final class FrontRequests implements Worker.Handler {
             task.onChange(response::announceChange);
             dispatcher.dispatch(
                     request, login, body, null, new HttpResponseStream(response, request, true), task, null);
-            if (!response.isComplete) {
+            if (!response.next.getIsLast()) {
                 throw new SearchException(ErrorCode.TASK_CANCELLED, "the response is incomplete");
             }
+            return response.next.build().toByteString();
         }
     }
 
@@ -94,7 +114,6 @@ final class FrontRequests implements Worker.Handler {
         private final RestSecurity.Login login;
         private final ResponsePart.Builder next = ResponsePart.newBuilder();
         private boolean hasSent;
-        private boolean isComplete;
 
         Response(FrameSocket socket, RestSecurity.Login login) {
             this.socket = socket;
@@ -129,10 +148,13 @@ final class FrontRequests implements Worker.Handler {
                 head.headers().forEach(header -> next.putHeaders(header.getKey(), header.getValue()));
             }
             if (part instanceof HttpContent content) {
-                send(next.setContent(UnsafeByteOperations.unsafeWrap(
+                next.setContent(UnsafeByteOperations.unsafeWrap(
                                 content.content().nioBuffer()))
-                        .setIsMemoryShort(isMemoryShort()));
-                next.clear();
+                        .setIsMemoryShort(isMemoryShort());
+                if (!next.getIsLast()) {
+                    send(next);
+                    next.clear();
+                }
             }
             return ImmediateEventExecutor.INSTANCE.newSucceededFuture(true);
         }
@@ -141,7 +163,6 @@ final class FrontRequests implements Worker.Handler {
         public void finish(HttpObject last, boolean keepAlive) {
             next.setIsLast(true);
             var _ = write(last);
-            isComplete = true;
         }
 
         @Override

@@ -1,7 +1,9 @@
 package io.diagon.coordinator.http;
 
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.tasks.TaskRegistry;
 import io.diagon.coordinator.core.worker.FrontClient;
+import io.diagon.coordinator.core.worker.NodeProcesses;
 import io.diagon.memory.BreakerLimit;
 import io.diagon.memory.Ledger;
 import io.diagon.memory.RequestBreaker;
@@ -69,10 +71,13 @@ class RestConfiguration {
     @Profile(FrontClient.IN_WORKER)
     Worker.Handler frontRequests(
             RestDispatcher dispatcher,
+            NodeProcesses processes,
+            TaskRegistry tasks,
             Optional<RestSecurity> security,
             RequestBodies bodies,
             ClusterStateWatcher watcher) {
-        return new FrontRequests(dispatcher, security.orElse(new OpenAccess(watcher::current)), bodies, watcher);
+        return new FrontRequests(
+                dispatcher, processes, tasks, security.orElse(new OpenAccess(watcher::current)), bodies, watcher);
     }
 
     @Bean

@@ -193,8 +193,8 @@ final class RestDispatcher {
         /** Returns false if the front makes the first attempt. */
         private boolean startsInWorker(
                 WorkerRequests to, FrontScope front, RestRoute route, BodyDecoder decoder, Target target) {
-            var forwarded =
-                    new WorkerRequests.Request(request, sent, body, target.access(), login.peer(), front.startNanos());
+            var forwarded = new WorkerRequests.Request(
+                    request, route.action(), sent, body, target.access(), login.peer(), front.startNanos());
             front.limitToSmallWork(route.placement() != Placement.FRONT);
             if (route.placement() == Placement.FRONT) {
                 if (body.rest() != null) {

@@ -4,9 +4,13 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.Access;
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.tasks.Task;
+import io.diagon.coordinator.core.tasks.TaskRegistry;
 import io.diagon.protocol.worker.ForwardedRequest;
 import io.diagon.protocol.worker.ResponsePart;
 import io.diagon.settings.ClusterSettings;
+import io.diagon.tracing.Tracing;
 import io.diagon.worker.CancelReason;
 import io.diagon.worker.FrameSocket;
 import io.diagon.worker.Supervisor;
@@ -17,6 +21,7 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 
@@ -28,11 +33,13 @@ public final class WorkerRequests {
     private static final Set<String> CREDENTIALS = Set.of("authorization", "proxy-authorization", "cookie");
 
     private final Supervisor supervisor;
+    private final TaskRegistry tasks;
     private final Supplier<ClusterState> state;
     private volatile boolean isMemoryShort;
 
-    public WorkerRequests(Supervisor supervisor, Supplier<ClusterState> state) {
+    public WorkerRequests(Supervisor supervisor, TaskRegistry tasks, Supplier<ClusterState> state) {
         this.supervisor = supervisor;
+        this.tasks = tasks;
         this.state = state;
     }
 
@@ -42,7 +49,13 @@ public final class WorkerRequests {
      * @param content the beginning of the body, as the client has sent it
      */
     record Request(
-            HttpRequest head, ByteString content, RequestBodies.Body body, Access access, Peer peer, long startNanos) {}
+            HttpRequest head,
+            Action action,
+            ByteString content,
+            RequestBodies.Body body,
+            Access access,
+            Peer peer,
+            long startNanos) {}
 
     /** As the last response of a worker has reported it. */
     boolean isMemoryShort() {
@@ -51,8 +64,8 @@ public final class WorkerRequests {
 
     /** Returns the body as JSON. Blocks. */
     ByteString decode(Request request) {
-        return supervisor.call(newCall(request), socket -> {
-            send(request, true, socket);
+        return run(request, newCall(request), task -> socket -> {
+            send(request, task, true, socket);
             return socket.receive(Placement.MAX_BODY_BYTES);
         });
     }
@@ -66,11 +79,11 @@ public final class WorkerRequests {
      */
     void relay(Request request, boolean isRead, HttpResponseStream out, IntConsumer onStatus) {
         WorkerCall call = newCall(request);
-        var _ = supervisor.call(call, socket -> {
+        var _ = run(request, call, task -> socket -> {
             if (request.body.rest() != null) {
                 call.forbidRepeat();
             }
-            send(request, false, socket);
+            send(request, task, false, socket);
             if (!isRead) {
                 call.forbidRepeat();
             }
@@ -104,6 +117,22 @@ public final class WorkerRequests {
         }
     }
 
+    /** The request is a task of the front too, so users see and cancel it while it waits for the worker. */
+    private <T> T run(Request request, WorkerCall call, Function<Task, WorkerCall.Exchange<T>> exchange) {
+        return tasks.callInWorker(
+                describe(request.head, request.action.permission()),
+                call,
+                task -> supervisor.call(call, exchange.apply(task)));
+    }
+
+    /** Leaves out the parameters, which may have secrets. */
+    static TaskRegistry.Request describe(HttpRequest head, String action) {
+        return new TaskRegistry.Request(
+                action,
+                () -> head.method() + " " + head.uri().split("\\?", 2)[0],
+                head.headers().get(Tracing.OPAQUE_ID));
+    }
+
     private WorkerCall newCall(Request request) {
         Duration limit = ClusterSettings.REQUEST_TIMEOUT.in(state.get().settings());
         WorkerCall call = new WorkerCall(request.access.user().principal(), request.startNanos, limit);
@@ -111,13 +140,15 @@ public final class WorkerRequests {
         return call;
     }
 
-    private void send(Request request, boolean onlyDecodes, FrameSocket socket) throws IOException {
+    private void send(Request request, Task task, boolean onlyDecodes, FrameSocket socket) throws IOException {
         ForwardedRequest.Builder head = ForwardedRequest.newBuilder()
                 .setMethod(request.head.method().name())
                 .setUri(request.head.uri())
                 .setUser(request.access.user().origin())
                 .setAddress(request.peer.address())
                 .setState(state.get().watchRequest())
+                .setTask(task.number())
+                .setAction(task.action())
                 .setOnlyDecodes(onlyDecodes);
         for (String name : request.head.headers().names()) {
             if (!CREDENTIALS.contains(name.toLowerCase(Locale.ROOT))) {

@@ -11,8 +11,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
@@ -150,22 +150,26 @@ public final class Supervisor implements AutoCloseable {
 
     /** Asks each worker that takes calls about itself. Starts none, and leaves out those that fail or are late. */
     public <T> List<T> askAll(Duration limit, WorkerCall.Exchange<T> exchange) {
-        List<T> answers = new ArrayList<>();
-        for (WorkerProcess worker : workers()) {
-            try {
-                answers.add(new WorkerCall("", System.nanoTime(), limit).runIn(worker, true, socket -> {
-                    Future<?> timeout = timer.schedule(socket::close, limit.toNanos(), TimeUnit.NANOSECONDS);
-                    try {
-                        return exchange.run(socket);
-                    } finally {
-                        timeout.cancel(false);
-                    }
-                }));
-            } catch (IOException | SearchException failure) {
-                LOG.debug("a worker does not answer [{}]", name, failure);
-            }
+        return workers().stream()
+                .flatMap(worker -> ask(worker, limit, exchange).stream())
+                .toList();
+    }
+
+    /** Asks a worker about itself. Empty if it fails or is late. */
+    public <T> Optional<T> ask(WorkerProcess worker, Duration limit, WorkerCall.Exchange<T> exchange) {
+        try {
+            return Optional.of(new WorkerCall("", System.nanoTime(), limit).runIn(worker, true, socket -> {
+                Future<?> timeout = timer.schedule(socket::close, limit.toNanos(), TimeUnit.NANOSECONDS);
+                try {
+                    return exchange.run(socket);
+                } finally {
+                    timeout.cancel(false);
+                }
+            }));
+        } catch (IOException | SearchException failure) {
+            LOG.debug("a worker does not answer [{}]", name, failure);
+            return Optional.empty();
         }
-        return answers;
     }
 
     /** The workers that take calls now. */

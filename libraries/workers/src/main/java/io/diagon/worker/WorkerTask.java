@@ -1,15 +1,18 @@
 package io.diagon.worker;
 
 import com.google.common.base.Throwables;
+import com.google.common.util.concurrent.Uninterruptibles;
 import com.sun.management.ThreadMXBean;
 import io.diagon.error.SearchException;
 import io.diagon.memory.CpuScheduler;
 import io.diagon.memory.RequestScope;
 import io.diagon.protocol.worker.CallHeader;
 import java.lang.management.ManagementFactory;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +21,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class WorkerTask extends RequestScope {
     private static final ThreadMXBean COUNTERS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+    private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
+    /** Longer than a write waits for its shard. */
+    private static final Duration MAX_GRACE = Duration.ofMinutes(2);
 
     private final CallHeader header;
     private final long ownerKey;
@@ -143,6 +150,18 @@ public final class WorkerTask extends RequestScope {
             cpuNanosAtCancel = cpuNanos;
             reason = why;
             cancelled.complete(why);
+        }
+    }
+
+    /** A user has asked the work to stop. Waits for that, and cancels it after so much CPU time, or two minutes. */
+    public void cancelUnless(BooleanSupplier hasStopped, Duration cpu) {
+        long cpuLimit = cpuNanos() + cpu.toNanos();
+        long end = System.nanoTime() + MAX_GRACE.toNanos();
+        while (!hasStopped.getAsBoolean() && !isCancelled()) {
+            if (cpuNanos() > cpuLimit || System.nanoTime() - end > 0) {
+                cancel(CancelReason.REQUESTED);
+            }
+            Uninterruptibles.sleepUninterruptibly(CHECK_INTERVAL);
         }
     }
 

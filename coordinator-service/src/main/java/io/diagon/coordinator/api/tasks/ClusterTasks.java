@@ -2,7 +2,6 @@ package io.diagon.coordinator.api.tasks;
 
 import static io.diagon.error.SearchException.invalid;
 
-import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.admin.StatsCollector.Recovery;
@@ -10,17 +9,13 @@ import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.CoordinatorClient;
 import io.diagon.coordinator.core.cluster.NodeResolver;
 import io.diagon.coordinator.core.tasks.Task;
-import io.diagon.coordinator.core.tasks.TaskRegistry;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.json.Json;
-import io.diagon.dsl.json.RawJson;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.index.Wildcards;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.shard.ShardRecovery;
@@ -59,11 +54,11 @@ public final class ClusterTasks {
     public static final ParameterSet SELECTION = ParameterSet.of(NODES, DETAILED, FILTER, WAIT);
 
     private final ClusterStateWatcher watcher;
-    private final TaskRegistry tasks;
+    private final NodeTasks tasks;
     private final StatsCollector stats;
     private final CoordinatorClient peers;
 
-    ClusterTasks(ClusterStateWatcher watcher, TaskRegistry tasks, StatsCollector stats, CoordinatorClient peers) {
+    ClusterTasks(ClusterStateWatcher watcher, NodeTasks tasks, StatsCollector stats, CoordinatorClient peers) {
         this.peers = peers;
         this.stats = stats;
         this.watcher = watcher;
@@ -79,14 +74,13 @@ public final class ClusterTasks {
     public Map<Node, Map<String, Json>> select(RestRequest request, boolean cancels) {
         ClusterState state = watcher.current();
         Map<Node, Map<String, Json>> byNode = new LinkedHashMap<>();
-        Collection<Node> nodes = NodeResolver.resolve(state, request.list(NODES), tasks.node());
+        Collection<Node> nodes = NodeResolver.resolve(state, request.list(NODES), stats.ownId());
         boolean hasDataNodes =
                 nodes.stream().anyMatch(node -> node.getRolesList().contains(NodeRole.DATA));
-        List<Task> recoveries = hasDataNodes && !cancels && selects(request, Task.RECOVERY)
-                ? recoveries().stream()
-                        .filter(task -> isSelected(task.action(), task.parentId(), request))
-                        .toList()
-                : List.of();
+        List<Task> recoveries =
+                hasDataNodes && !cancels && command(request, false).selects("", Task.RECOVERY)
+                        ? recoveries()
+                        : List.of();
         for (Node node : nodes) {
             Map<String, Json> own = new LinkedHashMap<>(select(node, request, cancels));
             own.putAll(describe(recoveries.stream().filter(task -> runsOn(node, task)), request));
@@ -128,8 +122,8 @@ public final class ClusterTasks {
     }
 
     private Map<String, Json> select(Node node, RestRequest request, boolean cancels) {
-        if (node.getId().equals(tasks.node())) {
-            return local(request, cancels);
+        if (node.getId().equals(stats.ownId())) {
+            return tasks.run(command(request, cancels));
         }
         if (!node.getRolesList().contains(NodeRole.COORDINATOR)) {
             return Map.of();
@@ -144,29 +138,14 @@ public final class ClusterTasks {
         return URLEncoder.encode(parameter, StandardCharsets.UTF_8);
     }
 
-    private Map<String, Json> local(RestRequest request, boolean cancels) {
-        List<Task> selected = tasks.all().stream()
-                .filter(task -> isSelected(task.action(), task.parentId(), request))
-                .toList();
-        if (cancels) {
-            selected.forEach(task -> task.cancellation().cancel());
-        }
-        return describe(selected.stream(), request);
-    }
-
-    private static boolean isSelected(String action, String parentId, RestRequest request) {
-        String parent = request.get(PARENT_TASK_ID, "");
-        return (parent.isEmpty() || parent.equals(parentId)) && selects(request, action);
-    }
-
-    private static boolean selects(RestRequest request, String action) {
-        List<String> patterns = request.list(ACTIONS);
-        return patterns.isEmpty() || Wildcards.matchesAny(patterns, action);
+    private static TaskCommand command(RestRequest request, boolean cancels) {
+        return new TaskCommand(
+                "", request.get(PARENT_TASK_ID, ""), request.list(ACTIONS), request.get(DETAILED, false), cancels, 0);
     }
 
     private static Map<String, Json> describe(Stream<Task> tasks, RestRequest request) {
         Map<String, Json> described = new LinkedHashMap<>();
-        tasks.forEach(task -> described.put(task.id(), describe(task, request.get(DETAILED, false))));
+        tasks.forEach(task -> described.put(task.id(), NodeTasks.describe(task, request.get(DETAILED, false))));
         return described;
     }
 
@@ -193,24 +172,24 @@ public final class ClusterTasks {
                 start);
     }
 
-    private static Json describe(Task task, boolean detailed) {
-        return Json.parse(
-                ByteString.copyFrom(RawJson.bytes(json -> task.write(detailed, json))),
-                MemoryAccount.upTo(CoordinatorClient.MAX_TREE_BYTES));
+    private @Nullable Json runHere(String id, boolean cancels, double rate) {
+        return nodeId(id).equals(stats.ownId())
+                ? tasks.run(TaskCommand.of(id, cancels, rate)).get(id)
+                : null;
     }
 
     /** The description of a running task; null if it has ended. */
     public @Nullable Json find(String id) {
-        Task here = tasks.find(id);
+        Json here = runHere(id, false, 0);
         if (here != null) {
-            return describe(here, true);
+            return here;
         }
         Node node = nodeOf(id);
         if (node != null && !node.getRolesList().contains(NodeRole.COORDINATOR)) {
             return recoveries().stream()
                     .filter(task -> task.id().equals(id))
                     .findFirst()
-                    .map(task -> describe(task, true))
+                    .map(task -> NodeTasks.describe(task, true))
                     .orElse(null);
         }
         return node == null
@@ -224,14 +203,15 @@ public final class ClusterTasks {
         Json running = find(id);
         if (running != null
                 && !(running.required("cancellable").asBoolean()
-                        && isSelected(
-                                running.required("action").asText(), running.textOr("parent_task_id", ""), request))) {
+                        && command(request, true)
+                                .selects(
+                                        running.textOr("parent_task_id", ""),
+                                        running.required("action").asText()))) {
             throw unsupported(id);
         }
-        Task here = tasks.find(id);
+        Json here = runHere(id, true, 0);
         if (here != null) {
-            here.cancellation().cancel();
-            return describe(here, true);
+            return here;
         }
         Node node = nodeOf(id);
         if (running != null && node != null) {
@@ -242,9 +222,9 @@ public final class ClusterTasks {
 
     /** Changes the rate of a run by query, and returns its description. Fails for any other task. */
     Json rethrottle(String id, double perSecond) {
-        Task here = tasks.find(id);
-        if (here != null && here.rethrottle(perSecond)) {
-            return describe(here, true);
+        Json here = runHere(id, false, perSecond);
+        if (here != null) {
+            return here;
         }
         Node node = nodeOf(id);
         if (node != null && node.getRolesList().contains(NodeRole.COORDINATOR)) {
@@ -279,7 +259,7 @@ public final class ClusterTasks {
     /** The other coordinator that runs the task; null if there is none. */
     private @Nullable Node nodeOf(String taskId) {
         String id = nodeId(taskId);
-        return id.equals(tasks.node()) ? null : watcher.current().node(id);
+        return id.equals(stats.ownId()) ? null : watcher.current().node(id);
     }
 
     /** @param answer of another coordinator about its own tasks */

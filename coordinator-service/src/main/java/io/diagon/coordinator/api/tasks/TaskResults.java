@@ -9,6 +9,11 @@ import io.diagon.coordinator.core.write.BulkExecutor;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkItem;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkItemResponse;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkOptions;
+import io.diagon.coordinator.http.RestErrors;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.dsl.json.JsonMembers;
+import io.diagon.dsl.json.RawJson;
+import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
 import io.diagon.memory.FairShare;
@@ -42,13 +47,30 @@ public final class TaskResults {
         this.reader = reader;
     }
 
-    /** @param result a JSON object with the task and its response or error */
-    public void store(String taskId, ByteString result) {
+    /** Writes the member {@code error}. */
+    static RestResponse.Body error(Throwable failure) {
+        return json -> JsonMembers.writeObject(
+                json, "error", () -> RestErrors.writeFailure(GrpcFailures.toFailure(failure), json));
+    }
+
+    /**
+     * Fails if the task has a result already.
+     *
+     * @param outcome writes the member {@code response} or {@code error}
+     */
+    void store(String taskId, RestResponse.Body task, RestResponse.Body outcome) {
+        ByteString result = ByteString.copyFrom(RawJson.bytes(json -> {
+            json.writeStartObject();
+            json.writeBooleanProperty("completed", true);
+            task.write(json.writeName("task"));
+            outcome.write(json);
+            json.writeEndObject();
+        }));
         if (!watcher.current().indices().containsKey(INDEX)) {
             CurrentUser.run(FairShare.NO_USER, this::createIndex); // it serves all users
         }
         WriteOperation operation = WriteOperation.newBuilder()
-                .setType(WriteOperation.Type.INDEX)
+                .setType(WriteOperation.Type.CREATE)
                 .setId(taskId)
                 .setSource(result)
                 .build();

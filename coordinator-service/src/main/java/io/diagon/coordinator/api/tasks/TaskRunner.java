@@ -1,20 +1,19 @@
 package io.diagon.coordinator.api.tasks;
 
 import com.google.common.primitives.Doubles;
-import com.google.protobuf.ByteString;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.diagon.coordinator.core.tasks.Task;
 import io.diagon.coordinator.core.tasks.TaskRegistry;
 import io.diagon.coordinator.http.Parameter;
-import io.diagon.coordinator.http.RestErrors;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.TimeoutParameters;
-import io.diagon.dsl.json.JsonMembers;
-import io.diagon.dsl.json.RawJson;
-import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
+import io.diagon.memory.CurrentUser;
 import io.diagon.memory.RequestScope;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.springframework.stereotype.Component;
@@ -31,8 +30,10 @@ public final class TaskRunner {
 
     private final TaskRegistry tasks;
     private final TaskResults results;
+    private final NodeTasks node;
 
-    TaskRunner(TaskRegistry tasks, TaskResults results) {
+    TaskRunner(TaskRegistry tasks, TaskResults results, NodeTasks node) {
+        this.node = node;
         this.tasks = tasks;
         this.results = results;
     }
@@ -68,30 +69,37 @@ public final class TaskRunner {
         Function<Task, RestResponse.JsonResponse> detached = task -> {
             scope.detach(task.cancellation()::cancel);
             RestResponse.JsonResponse response = work.apply(task);
-            scope.checkCancelled();
+            if (!task.isCancelledByUser()) {
+                scope.checkCancelled();
+            }
             return response;
         };
         if (request.get(WAIT_FOR_COMPLETION, true)) {
             return tasks.call(action, description, status, detached);
         }
+        CountDownLatch isAnnounced = new CountDownLatch(1);
         Task started = tasks.start(action, description, status, task -> {
-            ByteString result = result(task, () -> detached.apply(task));
-            RequestScope.NONE.run(() -> results.store(task.id(), result)); // also that of a cancelled task
+            Uninterruptibles.awaitUninterruptibly(isAnnounced);
+            try {
+                store(task, outcome(() -> detached.apply(task)));
+            } finally {
+                node.onEnd(task);
+            }
         });
+        try {
+            node.onStart(started);
+        } finally {
+            isAnnounced.countDown();
+        }
         return RestResponse.object(json -> json.writeStringProperty("task", started.id()));
     }
 
-    /** What {@code _tasks} shows of a task that has ended. */
-    private static ByteString result(Task task, Supplier<RestResponse.JsonResponse> work) {
-        RestResponse.Body outcome = outcome(work);
-        return ByteString.copyFrom(RawJson.bytes(json -> {
-            json.writeStartObject();
-            json.writeBooleanProperty("completed", true);
-            json.writeName("task");
-            task.write(true, json);
-            outcome.write(json);
-            json.writeEndObject();
-        }));
+    /** Another thread stores, because the supervisor interrupts those of a cancelled task. */
+    private void store(Task task, RestResponse.Body outcome) {
+        String user = CurrentUser.name();
+        Runnable store = () -> results.store(task.id(), json -> task.write(true, json), outcome);
+        CompletableFuture.runAsync(() -> CurrentUser.run(user, store), Thread::startVirtualThread)
+                .join();
     }
 
     /** Does the work. The result writes the member {@code response} or {@code error}. */
@@ -100,9 +108,7 @@ public final class TaskRunner {
             RestResponse.Body response = work.get().body();
             return json -> response.write(json.writeName("response"));
         } catch (RuntimeException | Error thrown) {
-            Throwable failure = RequestScope.current().explain(thrown);
-            return json -> JsonMembers.writeObject(
-                    json, "error", () -> RestErrors.writeFailure(GrpcFailures.toFailure(failure), json));
+            return TaskResults.error(RequestScope.current().explain(thrown));
         }
     }
 }

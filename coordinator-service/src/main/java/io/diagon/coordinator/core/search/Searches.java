@@ -1,5 +1,6 @@
 package io.diagon.coordinator.core.search;
 
+import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.cluster.PendingResult;
@@ -259,6 +260,7 @@ public final class Searches {
     }
 
     private static String describe(SearchRequest search) {
+        ByteString source = search.caller().source();
         String type = search.options().statistics() ? "DFS_QUERY_THEN_FETCH" : "QUERY_THEN_FETCH";
         return search.targets().stream()
                 .map(target -> target.index().getName())
@@ -266,6 +268,7 @@ public final class Searches {
                         ",",
                         "indices[",
                         "], search_type[" + type + "], source["
-                                + search.caller().source().toStringUtf8() + "]"));
+                                + source.substring(0, Math.min(source.size(), Task.MAX_DESCRIPTION))
+                                        .toStringUtf8() + "]"));
     }
 }

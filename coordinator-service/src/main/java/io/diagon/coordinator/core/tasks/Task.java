@@ -1,12 +1,15 @@
 package io.diagon.coordinator.core.tasks;
 
+import com.google.common.base.Ascii;
 import io.diagon.coordinator.core.cluster.Cancellation;
 import io.diagon.coordinator.core.cluster.RequestCost;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.memory.RequestMemory;
+import io.diagon.worker.WorkerTask;
 import java.util.LongSummaryStatistics;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
@@ -21,6 +24,9 @@ public final class Task {
     /** The action of recoveries. */
     public static final String RECOVERY = "internal:index/shard/recovery/start_recovery";
 
+    /** A longer description is cut. */
+    public static final int MAX_DESCRIPTION = 64 << 10;
+
     private final String node;
     private final long number;
     private final String action;
@@ -31,6 +37,8 @@ public final class Task {
     private final long startMillis;
     private final Cancellation cancellation = new Cancellation();
     private volatile int threads = 1;
+    private volatile @Nullable WorkerTask request;
+    private final CompletableFuture<Boolean> cancelledByUser = new CompletableFuture<>();
     private final Set<RequestMemory> memory = ConcurrentHashMap.newKeySet();
 
     /** Writes how far the operation is, as the members of an object. */
@@ -83,7 +91,28 @@ public final class Task {
         return new Task(node, number, RECOVERY, () -> description, json -> {}, null, null, startMillis);
     }
 
-    long number() {
+    /** The task stands for a whole request in a worker, and shows its CPU time and allocated bytes. */
+    void setRequest(WorkerTask whole) {
+        request = whole;
+    }
+
+    void onCancelByUser(Runnable action) {
+        var _ = cancelledByUser.thenRunAsync(action, Thread::startVirtualThread);
+    }
+
+    /** Unlike {@link #cancellation}, this also ends work in a worker that checks nothing. */
+    public void cancelByUser() {
+        cancellation.cancel();
+        cancelledByUser.complete(true);
+    }
+
+    /** Whether {@link #cancelByUser} was called. */
+    public boolean isCancelledByUser() {
+        return cancelledByUser.isDone();
+    }
+
+    /** Unique among the processes of the node. */
+    public long number() {
         return number;
     }
 
@@ -150,14 +179,20 @@ public final class Task {
     }
 
     /**
-     * Each query of a shard is one execution, and the work of this coordinator is another one. That has only memory,
-     * because Java does not measure the CPU time of virtual threads.
+     * Each query of a shard is one execution, and the work of this coordinator is another one. Outside a worker
+     * it has only memory, because Java does not measure the CPU time of virtual threads.
      */
     private void writeResources(JsonGenerator json) {
         LongSummaryStatistics nanos = new LongSummaryStatistics();
         LongSummaryStatistics bytes = new LongSummaryStatistics();
         cancellation.cost().addShardsTo(nanos, bytes);
-        bytes.accept(heapBytes());
+        WorkerTask measured = request;
+        if (measured == null) {
+            bytes.accept(heapBytes());
+        } else {
+            nanos.accept(measured.cpuNanos());
+            bytes.accept(measured.allocatedBytes());
+        }
         BiConsumer<String, ToLongFunction<LongSummaryStatistics>> write = (name, value) -> {
             json.writeObjectPropertyStart(name);
             json.writeNumberProperty("cpu_time_in_nanos", nanos.getCount() == 0 ? 0 : value.applyAsLong(nanos));
@@ -183,7 +218,7 @@ public final class Task {
         json.writeStringProperty("action", action);
         JsonMembers.writeObject(json, "status", () -> status.write(json));
         if (detailed) {
-            json.writeStringProperty("description", description.get());
+            json.writeStringProperty("description", Ascii.truncate(description.get(), MAX_DESCRIPTION, "..."));
             JsonMembers.writeObject(json, "resource_stats", () -> writeResources(json));
         }
         json.writeNumberProperty("start_time_in_millis", startMillis);

@@ -8,6 +8,10 @@ import io.diagon.memory.FairShare;
 import io.diagon.memory.Ledger;
 import io.diagon.memory.RequestMemory;
 import io.diagon.memory.RequestScope;
+import io.diagon.worker.CancelReason;
+import io.diagon.worker.WorkerCall;
+import io.diagon.worker.WorkerTask;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -19,28 +23,53 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
+import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.slf4j.MDC;
 
-/** The tasks that run on this coordinator. Thread-safe. */
+/** The tasks that run in this process. Thread-safe. */
 public final class TaskRegistry {
     private static final Logger LOG = LoggerFactory.getLogger(TaskRegistry.class);
     private static final int MAX_BACKGROUND_TASKS = 100;
     /** For the parts of all tasks. Each task also has the thread of its request. */
     private static final int MAX_THREADS = 64;
 
+    /** Each life of a worker has its own range of numbers. */
+    private static final long NUMBERS_PER_PROCESS = 1_000_000_000_000L;
+    /** The CPU time in which a cancelled task must end by itself. */
+    private static final Duration GRACE = Duration.ofSeconds(1);
+    /** A run by query finishes its pages first. */
+    private static final Duration GRACE_OF_BATCHES = Duration.ofSeconds(10);
+
     private final String node;
     private final AtomicLong lastNumber = new AtomicLong();
     private final Map<Long, Task> running = new ConcurrentHashMap<>();
+    /** In a worker. A running task with the same number takes the place of its request. */
+    private final Map<RequestScope, Task> forwarded = new ConcurrentHashMap<>();
+
     private final Ledger ledger;
     private final FairShare background;
     private final FairShare threads;
 
-    /** @param node the id of this coordinator */
-    public TaskRegistry(String node, Ledger ledger) {
+    /**
+     * A request that the front passes to a worker.
+     *
+     * @param opaqueId its header {@code X-Opaque-Id}; null: none
+     */
+    public record Request(
+            String action,
+            Supplier<String> description,
+            @Nullable String opaqueId) {}
+
+    /**
+     * @param node the id of this coordinator
+     * @param worker the number of this worker; 0 in the front
+     */
+    public TaskRegistry(String node, int worker, Ledger ledger) {
+        lastNumber.set(worker * NUMBERS_PER_PROCESS);
         this.node = node;
         this.ledger = ledger;
         this.background = ledger.share(Ledger.Item.BACKGROUND_TASKS, () -> MAX_BACKGROUND_TASKS);
@@ -129,11 +158,47 @@ public final class TaskRegistry {
     }
 
     private Task register(String action, Supplier<String> description, Task.Status status, @Nullable Task parent) {
-        long number = lastNumber.incrementAndGet();
         long now = System.currentTimeMillis();
-        Task task = new Task(node, number, action, description, status, MDC.get("opaque_id"), parent, now);
-        running.put(number, task);
+        LongFunction<Task> create =
+                number -> new Task(node, number, action, description, status, MDC.get("opaque_id"), parent, now);
+        if (parent != null || !(RequestScope.current() instanceof WorkerTask scope)) {
+            return add(create.apply(lastNumber.incrementAndGet()));
+        }
+        Task request = forwarded.get(scope);
+        Task first = request == null ? null : create.apply(request.number());
+        Task task = first != null && running.putIfAbsent(first.number(), first) == null
+                ? first
+                : add(create.apply(lastNumber.incrementAndGet()));
+        task.setRequest(scope);
+        Duration grace = status instanceof Task.Throttled ? GRACE_OF_BATCHES : GRACE;
+        task.onCancelByUser(() -> scope.cancelUnless(() -> !task.equals(running.get(task.number())), grace));
         return task;
+    }
+
+    private Task add(Task task) {
+        running.put(task.number(), task);
+        return task;
+    }
+
+    /** The front lists a request while the work passes it to a worker. */
+    public <T> T callInWorker(Request request, WorkerCall call, Function<Task, T> work) {
+        Task task = newTask(lastNumber.incrementAndGet(), request);
+        task.onCancelByUser(() -> call.cancel(CancelReason.REQUESTED));
+        return call(add(task), work);
+    }
+
+    /** A worker lists a request under its number in the front, until the memory is closed. */
+    public void registerForwarded(long number, Request request, WorkerTask scope, RequestMemory memory) {
+        Task task = newTask(number, request);
+        task.setRequest(scope);
+        scope.onCancel(task.cancellation()::cancel);
+        forwarded.put(scope, task);
+        memory.onClose(() -> forwarded.remove(scope));
+    }
+
+    private Task newTask(long number, Request request) {
+        long now = System.currentTimeMillis();
+        return new Task(node, number, request.action, request.description, _ -> {}, request.opaqueId, null, now);
     }
 
     private void run(Task task, Consumer<Task> work) {
@@ -158,11 +223,10 @@ public final class TaskRegistry {
                 .toList();
     }
 
-    /** Null if the task does not run here, or has ended. */
-    public @Nullable Task find(String id) {
-        return running.values().stream()
-                .filter(task -> task.id().equals(id))
-                .findFirst()
-                .orElse(null);
+    /** The requests in this worker that have no task of their own now. Only the front cancels them. */
+    public List<Task> otherRequests() {
+        return forwarded.values().stream()
+                .filter(task -> !running.containsKey(task.number()))
+                .toList();
     }
 }

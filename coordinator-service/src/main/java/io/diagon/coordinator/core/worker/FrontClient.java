@@ -6,6 +6,7 @@ import io.diagon.protocol.cluster.WatchStateRequest;
 import io.diagon.protocol.cluster.WatchStateResponse;
 import io.diagon.protocol.worker.FrontRequest;
 import io.diagon.protocol.worker.FrontResponse;
+import io.diagon.protocol.worker.ProcessMessage;
 import io.diagon.worker.FrameSocket;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -57,6 +58,10 @@ public final class FrontClient {
     /** Returns when the audit log has the line. */
     public void audit(String line) {
         var _ = ask(FrontRequest.newBuilder().setAuditLine(line));
+    }
+
+    void tell(ProcessMessage event) {
+        var _ = ask(FrontRequest.newBuilder().setEvent(event));
     }
 
     /** Another thread asks, because the interrupt of a cancelled request would close the socket. */

@@ -29,6 +29,7 @@ public record FrontService(
         Map<String, String> configuration,
         Supplier<Map<String, String>> dynamicProperties,
         ClusterStateWatcher watcher,
+        NodeProcesses processes,
         @Nullable SecuritySource security,
         @Nullable AuditLog audit) {
     private static final int MAX_REQUEST_BYTES = 8 << 20;
@@ -54,6 +55,7 @@ public record FrontService(
             case CONFIGURATION -> response.putAllProperties(configuration);
             case STATE -> response.setState(watch(request.getState())).putAllProperties(dynamicProperties.get());
             case AUDIT_LINE -> Objects.requireNonNull(audit).append(request.getAuditLine());
+            case EVENT -> processes.handle(request.getEvent());
             case KIND_NOT_SET -> throw new IllegalStateException("a request of a worker has no kind");
         }
         return response.build();

@@ -8,13 +8,13 @@ import io.diagon.memory.RequestMemory;
 import org.junit.jupiter.api.Test;
 
 class TaskRegistryTest {
-    private final TaskRegistry tasks = new TaskRegistry("node", new Ledger());
+    private final TaskRegistry tasks = new TaskRegistry("node", 0, new Ledger());
 
     @Test
     void aRequestIsATaskUntilItIsAnswered() {
         RequestMemory memory = new RequestBreaker(() -> Long.MAX_VALUE).open();
         Task task = tasks.register("indices:data/read/search", () -> "", memory, null);
-        assertThat(tasks.find(task.id())).isSameAs(task);
+        assertThat(tasks.all()).containsExactly(task);
         memory.close();
         assertThat(tasks.all()).isEmpty();
     }

@@ -360,7 +360,7 @@ class QueryPhaseTest {
                 .withDefaults(Map.of("search.cancel_after_time_interval", "1ms"))
                 .cancelAfter();
         node("a").behaviour = Behaviour.HANG;
-        try (SearchTasks tasks = new SearchTasks(new TaskRegistry("own", new Ledger()), () -> 1)) {
+        try (SearchTasks tasks = new SearchTasks(new TaskRegistry("own", 0, new Ledger()), () -> 1)) {
             Searches searches = new Searches(
                     () -> current, null, null, null, service(() -> current), null, null, tasks, (_, _) -> {});
 

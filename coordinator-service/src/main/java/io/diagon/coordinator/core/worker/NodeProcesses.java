@@ -1,0 +1,107 @@
+package io.diagon.coordinator.core.worker;
+
+import com.google.common.collect.Maps;
+import com.google.protobuf.ByteString;
+import io.diagon.protocol.worker.ForwardedRequest;
+import io.diagon.protocol.worker.ProcessMessage;
+import io.diagon.worker.Supervisor;
+import io.diagon.worker.WorkerCall;
+import io.diagon.worker.WorkerProcess;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Lets the front and the workers of a coordinator look like one node. All of them create the same beans, so a bean
+ * declares a message once, with its handler, and uses the result in any process. Sending blocks. Thread-safe.
+ */
+public final class NodeProcesses {
+    /** The front reads no longer answer. */
+    public static final int MAX_ANSWER_BYTES = 4 << 20;
+    /** The front waits so long for an answer that needs no work. */
+    public static final Duration ANSWER_TIME = Duration.ofSeconds(3);
+
+    private final @Nullable Supervisor supervisor;
+    private final @Nullable FrontClient front;
+    private final Map<String, Function<ByteString, Object>> handlers = new ConcurrentHashMap<>();
+
+    /** A front has a supervisor, and a worker has a front. A coordinator without workers has neither. */
+    public NodeProcesses(@Nullable Supervisor supervisor, @Nullable FrontClient front) {
+        this.supervisor = supervisor;
+        this.front = front;
+    }
+
+    /** A message from the front to its workers. */
+    @FunctionalInterface
+    public interface Question<Q, A> {
+        /** Asks all running workers at once. Leaves out those that fail or are late. */
+        Map<WorkerProcess, A> ask(Q question, Duration limit);
+    }
+
+    /** Whether this process has a front. */
+    public boolean isWorker() {
+        return front != null;
+    }
+
+    /** The workers of this process that take calls now. */
+    public List<WorkerProcess> workers() {
+        return supervisor == null ? List.of() : supervisor.workers();
+    }
+
+    /** Declares a message from the front to its workers. */
+    public <Q, A> Question<Q, A> question(String name, Class<Q> type, Class<A> answerType, Function<Q, A> inWorker) {
+        handlers.put(name, json -> inWorker.apply(MessageJson.read(json, type)));
+        return (question, limit) -> ask(workers(), name, question, answerType, limit);
+    }
+
+    /** Declares a message from a worker to its front. The result returns when the front has handled it. */
+    public <T> Consumer<T> event(String name, Class<T> type, Consumer<T> inFront) {
+        handlers.put(name, json -> {
+            inFront.accept(MessageJson.read(json, type));
+            return true;
+        });
+        return event -> Objects.requireNonNull(front).tell(message(name, event));
+    }
+
+    /** Handles a message of another process, and returns the answer. */
+    public ByteString handle(ProcessMessage message) {
+        return MessageJson.write(
+                Objects.requireNonNull(handlers.get(message.getName())).apply(message.getJson()));
+    }
+
+    private <A> Map<WorkerProcess, A> ask(
+            List<WorkerProcess> workers, String name, Object question, Class<A> type, Duration limit) {
+        WorkerCall.Exchange<A> exchange = socket -> {
+            socket.send(ForwardedRequest.newBuilder()
+                    .setQuestion(message(name, question))
+                    .build()
+                    .toByteString());
+            return MessageJson.read(socket.receive(MAX_ANSWER_BYTES), type);
+        };
+        Function<WorkerProcess, Optional<A>> ask =
+                worker -> Objects.requireNonNull(supervisor).ask(worker, limit, exchange);
+        Map<WorkerProcess, CompletableFuture<Optional<A>>> asked = Maps.toMap(
+                workers,
+                worker -> CompletableFuture.supplyAsync(() -> ask.apply(worker), Thread::startVirtualThread)
+                        .completeOnTimeout(Optional.empty(), limit.toNanos(), TimeUnit.NANOSECONDS));
+        Map<WorkerProcess, A> answers = new LinkedHashMap<>();
+        asked.forEach((worker, answer) -> answer.join().ifPresent(value -> answers.put(worker, value)));
+        return answers;
+    }
+
+    private static ProcessMessage message(String name, Object value) {
+        return ProcessMessage.newBuilder()
+                .setName(name)
+                .setJson(MessageJson.write(value))
+                .build();
+    }
+}
