@@ -32,7 +32,10 @@ final class NativeCall implements AutoCloseable {
     /** The part of a block that arguments leave free for the answer. */
     private static final int ANSWER_BYTES = CallMemory.BLOCK_BYTES / 2;
 
-    /** The largest answer that is copied to the heap. */
+    /** Larger answers are copied one at a time, because a breaker counts them only afterwards. */
+private static final long LARGE_ANSWER_BYTES = Runtime.getRuntime().maxMemory() / 64;
+
+/** The largest answer that is copied to the heap. */
     private static final long MAX_ANSWER_BYTES =
             (long) Math.min(1 << 30, Runtime.getRuntime().maxMemory() * 0.4);
 
@@ -174,7 +177,8 @@ final class NativeCall implements AutoCloseable {
     /** Copies the answer to the heap, and frees the engine's memory of it. */
     ByteString takeBytes(Result answer) {
         try {
-            return ByteString.copyFrom(bytes(answer));
+            if (answer.answerLength() <= LARGE_ANSWER_BYTES) { return ByteString.copyFrom(bytes(answer)); }
+synchronized (NativeCall.class) { return ByteString.copyFrom(bytes(answer)); }
         } finally {
             free(answer);
         }

@@ -1,5 +1,7 @@
 package io.diagon.ingest;
 
+import io.diagon.memory.RequestScope;
+import io.diagon.memory.CpuScheduler;
 import static io.diagon.error.SearchException.invalid;
 
 import io.diagon.cluster.ClusterState;
@@ -84,7 +86,8 @@ public final class IngestPipelines implements AutoCloseable {
         if (pipeline == null || pipeline.steps().isEmpty()) {
             return true;
         }
-        IngestDocument document = IngestDocument.of(fields);
+        while (!RequestScope.current().isCancelled() && !CpuScheduler.awaitTurn()) {}
+IngestDocument document = IngestDocument.of(fields);
         long start = System.nanoTime();
         boolean hasFailed = true;
         total.start();

@@ -144,6 +144,19 @@ class DocumentReaderTest {
     }
 
     @Test
+void anAbandonedRequestReadsNoFurtherPortions() {
+cluster.started("a").known();
+cluster.node("a").portion = 1;
+RequestMemory memory = MEMORY.part();
+var pending = cluster.reads().start(documents(100), ReadOptions.of(Access.UNRESTRICTED, true, false, ""), memory);
+
+memory.abandon();
+
+assertThatThrownBy(pending::finish).hasMessageContaining("cancelled");
+assertThat(countGets("a")).isLessThanOrEqualTo(1);
+}
+
+@Test
     void readsFailedDocumentsFromAnotherCopy() {
         cluster.shards = 5;
         cluster.started("a", "b").known();

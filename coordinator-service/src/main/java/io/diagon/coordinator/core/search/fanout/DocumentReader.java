@@ -311,7 +311,8 @@ public final class DocumentReader {
          * new {@link #missing}.
          */
         private void receive(ShardFanOut<ShardDocuments> fanOut) {
-            List<ShardItems> requested = missing;
+            if (cancellation.isCancelled()) { throw new SearchException(ErrorCode.TASK_CANCELLED, "the get was cancelled"); }
+List<ShardItems> requested = missing;
             missing = new ArrayList<>();
             for (ShardFailure failure : fanOut.failures()) {
                 requested.stream()
