@@ -33,9 +33,9 @@ final class NativeCall implements AutoCloseable {
     private static final int ANSWER_BYTES = CallMemory.BLOCK_BYTES / 2;
 
     /** Larger answers are copied one at a time, because a breaker counts them only afterwards. */
-private static final long LARGE_ANSWER_BYTES = Runtime.getRuntime().maxMemory() / 64;
+    private static final long LARGE_ANSWER_BYTES = Runtime.getRuntime().maxMemory() / 64;
 
-/** The largest answer that is copied to the heap. */
+    /** The largest answer that is copied to the heap. */
     private static final long MAX_ANSWER_BYTES =
             (long) Math.min(1 << 30, Runtime.getRuntime().maxMemory() * 0.4);
 
@@ -177,8 +177,12 @@ private static final long LARGE_ANSWER_BYTES = Runtime.getRuntime().maxMemory() 
     /** Copies the answer to the heap, and frees the engine's memory of it. */
     ByteString takeBytes(Result answer) {
         try {
-            if (answer.answerLength() <= LARGE_ANSWER_BYTES) { return ByteString.copyFrom(bytes(answer)); }
-synchronized (NativeCall.class) { return ByteString.copyFrom(bytes(answer)); }
+            if (answer.answerLength() <= LARGE_ANSWER_BYTES) {
+                return ByteString.copyFrom(bytes(answer));
+            }
+            synchronized (NativeCall.class) {
+                return ByteString.copyFrom(bytes(answer));
+            }
         } finally {
             free(answer);
         }

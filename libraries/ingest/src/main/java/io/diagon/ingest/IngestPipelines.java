@@ -1,7 +1,5 @@
 package io.diagon.ingest;
 
-import io.diagon.memory.RequestScope;
-import io.diagon.memory.CpuScheduler;
 import static io.diagon.error.SearchException.invalid;
 
 import io.diagon.cluster.ClusterState;
@@ -14,7 +12,9 @@ import io.diagon.ingest.pipeline.ProcessorFailure;
 import io.diagon.ingest.processors.ProcessorFiles;
 import io.diagon.ingest.processors.Processors;
 import io.diagon.ingest.processors.TextEmbedder;
+import io.diagon.memory.CpuScheduler;
 import io.diagon.memory.MemoryAccount;
+import io.diagon.memory.RequestScope;
 import io.diagon.memory.ThreadPoolStats;
 import io.diagon.protocol.cluster.StoredCode;
 import io.diagon.script.ScriptThreads;
@@ -87,7 +87,7 @@ public final class IngestPipelines implements AutoCloseable {
             return true;
         }
         while (!RequestScope.current().isCancelled() && !CpuScheduler.awaitTurn()) {}
-IngestDocument document = IngestDocument.of(fields);
+        IngestDocument document = IngestDocument.of(fields);
         long start = System.nanoTime();
         boolean hasFailed = true;
         total.start();

@@ -144,19 +144,20 @@ class DocumentReaderTest {
     }
 
     @Test
-void anAbandonedRequestReadsNoFurtherPortions() {
-cluster.started("a").known();
-cluster.node("a").portion = 1;
-RequestMemory memory = MEMORY.part();
-var pending = cluster.reads().start(documents(100), ReadOptions.of(Access.UNRESTRICTED, true, false, ""), memory);
+    void anAbandonedRequestReadsNoFurtherPortions() {
+        cluster.started("a").known();
+        cluster.node("a").portion = 1;
+        RequestMemory memory = MEMORY.part();
+        var pending =
+                cluster.reads().start(documents(100), ReadOptions.of(Access.UNRESTRICTED, true, false, ""), memory);
 
-memory.abandon();
+        memory.abandon();
 
-assertThatThrownBy(pending::finish).hasMessageContaining("cancelled");
-assertThat(countGets("a")).isLessThanOrEqualTo(1);
-}
+        assertThatThrownBy(pending::finish).hasMessageContaining("cancelled");
+        assertThat(countGets("a")).isLessThanOrEqualTo(1);
+    }
 
-@Test
+    @Test
     void readsFailedDocumentsFromAnotherCopy() {
         cluster.shards = 5;
         cluster.started("a", "b").known();

@@ -311,8 +311,10 @@ public final class DocumentReader {
          * new {@link #missing}.
          */
         private void receive(ShardFanOut<ShardDocuments> fanOut) {
-            if (cancellation.isCancelled()) { throw new SearchException(ErrorCode.TASK_CANCELLED, "the get was cancelled"); }
-List<ShardItems> requested = missing;
+            if (cancellation.isCancelled()) {
+                throw new SearchException(ErrorCode.TASK_CANCELLED, "the get was cancelled");
+            }
+            List<ShardItems> requested = missing;
             missing = new ArrayList<>();
             for (ShardFailure failure : fanOut.failures()) {
                 requested.stream()
