@@ -7,6 +7,7 @@ import io.diagon.coordinator.core.cluster.Registration;
 import io.diagon.coordinator.core.tasks.TaskRegistry;
 import io.diagon.coordinator.core.worker.FrontClient;
 import io.diagon.coordinator.core.worker.FrontService;
+import io.diagon.coordinator.core.worker.NodeMeters;
 import io.diagon.coordinator.core.worker.NodeProcesses;
 import io.diagon.coordinator.http.WorkerRequests;
 import io.diagon.kubernetes.DynamicConfiguration;
@@ -14,6 +15,7 @@ import io.diagon.memory.Ledger;
 import io.diagon.metrics.WorkerMetrics;
 import io.diagon.worker.Supervisor;
 import io.diagon.worker.WorkerCommand;
+import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.Closeable;
 import java.io.IOException;
 import java.util.HashMap;
@@ -22,6 +24,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
 import org.springframework.context.annotation.Bean;
@@ -55,6 +58,11 @@ class FrontConfiguration {
     @Bean
     WorkerMetrics workerMetrics(Supervisor supervisor) {
         return new WorkerMetrics(supervisor);
+    }
+
+    @Bean
+    PrometheusRegistry nodeMeters(NodeProcesses processes, ObjectProvider<ClusterStateWatcher> watcher) {
+        return new NodeMeters(processes, () -> watcher.getObject().current());
     }
 
     @Bean

@@ -1,11 +1,13 @@
 package io.diagon.coordinator.config;
 
 import io.diagon.coordinator.core.admin.ClusterMetrics;
+import io.diagon.coordinator.core.admin.NodeLedger;
 import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.admin.WorkloadStats;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.CoordinatorClient;
 import io.diagon.coordinator.core.cluster.Registration;
+import io.diagon.coordinator.core.worker.NodeProcesses;
 import io.diagon.memory.Ledger;
 import io.diagon.memory.StateSize;
 import io.diagon.metrics.ServiceCollector;
@@ -21,8 +23,8 @@ import org.springframework.core.env.Environment;
 @Configuration(proxyBeanMethods = false)
 class MetricsConfiguration {
     @Bean
-    WorkloadStats workloadStats(Ledger ledger, StatsCollector stats, CoordinatorClient peers) {
-        return new WorkloadStats(ledger, stats, peers);
+    WorkloadStats workloadStats(Ledger ledger, NodeProcesses processes, StatsCollector stats, CoordinatorClient peers) {
+        return new WorkloadStats(new NodeLedger(processes, ledger), stats, peers);
     }
 
     @Bean

@@ -30,7 +30,9 @@ import io.diagon.coordinator.core.search.phase.SearchPhases;
 import io.diagon.coordinator.core.search.phase.SearchPlanner;
 import io.diagon.coordinator.core.search.pipeline.SearchPipelines;
 import io.diagon.coordinator.core.tasks.SearchTasks;
+import io.diagon.coordinator.core.worker.NodeProcesses;
 import io.diagon.kubernetes.DynamicSettings;
+import io.diagon.memory.RequestScope;
 import io.diagon.script.ScriptThreads;
 import io.diagon.script.Scripts;
 import io.diagon.settings.ClusterSettings;
@@ -158,8 +160,8 @@ class SearchConfiguration {
     }
 
     @Bean
-    TopQueries topQueries(ClusterStateWatcher watcher) {
-        TopQueries queries = new TopQueries();
+    TopQueries topQueries(ClusterStateWatcher watcher, NodeProcesses processes) {
+        TopQueries queries = new TopQueries(processes);
         watcher.onChange(state -> queries.configure(state.settings()));
         queries.configure(watcher.current().settings());
         return queries;
@@ -177,8 +179,10 @@ class SearchConfiguration {
             SearchTasks tasks,
             TopQueries topQueries) {
         Searches.Listener listener = (search, response) -> {
-            topQueries.onEnd(search, response);
-            SlowSearches.onEnd(search, response, watcher.current().settings());
+            if (!RequestScope.current().hasMoved()) {
+                topQueries.onEnd(search, response);
+                SlowSearches.onEnd(search, response, watcher.current().settings());
+            }
         };
         return new Searches(
                 watcher::current, reader, pipelines, embeddings, phases, pointsInTime, contexts, tasks, listener);

@@ -1,16 +1,22 @@
 package io.diagon.coordinator.config;
 
+import io.diagon.cluster.ClusterState;
 import io.diagon.config.TracingConfiguration;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.worker.FrontClient;
+import io.diagon.coordinator.core.worker.NodeMeters;
+import io.diagon.coordinator.core.worker.NodeProcesses;
 import io.diagon.kubernetes.DynamicConfiguration;
 import io.diagon.kubernetes.DynamicSettings;
 import io.diagon.membership.DnsCache;
+import io.diagon.metrics.WorkerMetrics;
 import io.diagon.tls.TransportConfiguration;
 import io.diagon.worker.Supervisor;
 import io.diagon.worker.Worker;
+import io.micrometer.core.instrument.Clock;
 import io.micrometer.core.instrument.MeterRegistry;
-import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import io.micrometer.prometheusmetrics.PrometheusConfig;
+import io.micrometer.prometheusmetrics.PrometheusMeterRegistry;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -20,6 +26,8 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.autoconfigure.ssl.SslAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.grpc.client.autoconfigure.CompositeChannelFactoryAutoConfiguration;
 import org.springframework.boot.grpc.client.autoconfigure.GrpcClientAutoConfiguration;
 import org.springframework.boot.logging.LoggingSystem;
@@ -80,9 +88,16 @@ public class WorkerApplication {
         worker.serve(beans.getBean(Worker.Handler.class));
     }
 
+    /** The front adds these meters to its own. */
     @Bean
-    MeterRegistry meters() {
-        return new SimpleMeterRegistry();
+    MeterRegistry meters(NodeProcesses processes, ConfigurableEnvironment environment) {
+        MeterRegistry meters = new PrometheusMeterRegistry(
+                PrometheusConfig.DEFAULT, new NodeMeters(processes, () -> ClusterState.UNKNOWN), Clock.SYSTEM);
+        Binder.get(environment)
+                .bind("management.metrics.tags", Bindable.mapOf(String.class, String.class))
+                .ifBound(tags -> tags.forEach(meters.config()::commonTags));
+        WorkerMetrics.bindOwnProcess(meters);
+        return meters;
     }
 
     @Bean

@@ -3,6 +3,7 @@ package io.diagon.coordinator.config;
 import io.diagon.coordinator.api.tasks.TaskResults;
 import io.diagon.coordinator.core.admin.AnalyzeClient;
 import io.diagon.coordinator.core.admin.NodeSearches;
+import io.diagon.coordinator.core.admin.OwnStats;
 import io.diagon.coordinator.core.admin.ShardBroadcast;
 import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
@@ -16,6 +17,7 @@ import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.tasks.SearchTasks;
 import io.diagon.coordinator.core.tasks.TaskRegistry;
 import io.diagon.coordinator.core.worker.FrontClient;
+import io.diagon.coordinator.core.worker.NodeProcesses;
 import io.diagon.coordinator.core.write.BulkExecutor;
 import io.diagon.coordinator.core.write.WriteMetrics;
 import io.diagon.ingest.IngestPipelines;
@@ -54,8 +56,14 @@ class WriteConfiguration {
     }
 
     @Bean
-    StatsCollector statsCollector(NodeClient client, Registration registration, RequestBreaker breaker) {
-        return new StatsCollector(client, registration.id(), breaker);
+    StatsCollector statsCollector(
+            NodeClient client,
+            Registration registration,
+            RequestBreaker breaker,
+            NodeProcesses processes,
+            ScriptThreads threads) {
+        return new StatsCollector(
+                client, registration.id(), new OwnStats(processes, breaker, threads.scripts())::answer);
     }
 
     @Bean
@@ -69,8 +77,10 @@ class WriteConfiguration {
     }
 
     @Bean
-    NodeSearches nodeSearches(NodeClient client, SearchTasks tasks, Registration registration) {
-        return new NodeSearches(client, tasks, registration.id());
+    NodeSearches nodeSearches(
+            NodeClient client, SearchTasks tasks, Registration registration, NodeProcesses processes) {
+        return new NodeSearches(
+                client, processes.sum("searches", Long.class, tasks::completed, _ -> true), registration.id());
     }
 
     @Bean

@@ -424,6 +424,7 @@ final class RestDispatcher {
                 out.reset();
                 ResponseWriter.write(onFailure(failure), query, out);
             }
+            metrics.countIfRejected(out.status(), cause);
             finish();
         }
 
@@ -431,7 +432,7 @@ final class RestDispatcher {
             out.finish();
             (out.status() < 500 ? trace : trace.failed(Integer.toString(out.status())))
                     .tag("http.response.status_code", out.status());
-            metrics.recordResponse(api, out.status(), System.nanoTime() - startNanos, cause);
+            metrics.recordResponse(api, out.status(), System.nanoTime() - startNanos);
         }
     }
 

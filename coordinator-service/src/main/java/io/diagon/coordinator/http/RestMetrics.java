@@ -84,11 +84,17 @@ final class RestMetrics {
         inFlight.decrementAndGet();
     }
 
-    /** @param cause the exception that the request failed with; null if a handler returned the response */
-    void recordResponse(RestApi api, int status, long nanos, @Nullable Throwable cause) {
-        Status kind = Status.of(status);
-        timer(api, kind).record(nanos, TimeUnit.NANOSECONDS);
-        if (kind == Status.TOO_MANY) {
+    void recordResponse(RestApi api, int status, long nanos) {
+        timer(api, Status.of(status)).record(nanos, TimeUnit.NANOSECONDS);
+    }
+
+    /**
+     * Only the process that has written the response calls this.
+     *
+     * @param cause the exception that the request failed with; null if a handler returned the response
+     */
+    void countIfRejected(int status, @Nullable Throwable cause) {
+        if (status == TOO_MANY_REQUESTS) {
             String type =
                     cause instanceof SearchException failure ? failure.code().type() : OTHER;
             rejected.getOrDefault(type, rejectedOtherwise).increment();

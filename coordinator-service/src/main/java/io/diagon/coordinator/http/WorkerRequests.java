@@ -119,9 +119,16 @@ public final class WorkerRequests {
 
     /** The request is a task of the front too, so users see and cancel it while it waits for the worker. */
     private <T> T run(Request request, WorkerCall call, Function<Task, WorkerCall.Exchange<T>> exchange) {
+        Runnable cancel = () -> {
+            call.cancel(CancelReason.REQUESTED);
+            BodyStream rest = request.body.rest();
+            if (rest != null) {
+                rest.fail(CancelReason.REQUESTED.toException());
+            }
+        };
         return tasks.callInWorker(
                 describe(request.head, request.action.permission()),
-                call,
+                cancel,
                 task -> supervisor.call(call, exchange.apply(task)));
     }
 

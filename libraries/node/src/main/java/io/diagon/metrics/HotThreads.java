@@ -33,6 +33,11 @@ public final class HotThreads {
 
     private HotThreads() {}
 
+    /** How long {@link #describe} sleeps. */
+    public static Duration duration(HotThreadsRequest request) {
+        return BETWEEN_SNAPSHOTS.multipliedBy(request.getSnapshots()).plusMillis(request.getIntervalMillis());
+    }
+
     /** Returns the text of OpenSearch's hot threads API. Blocks for the interval and the snapshots. */
     public static String describe(HotThreadsRequest request) {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();

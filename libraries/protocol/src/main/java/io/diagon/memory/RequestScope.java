@@ -34,6 +34,11 @@ public class RequestScope {
         return false;
     }
 
+    /** Whether the request starts again in a worker. Statistics then count it there. */
+    public final boolean hasMoved() {
+        return isInFront() && isCancelled();
+    }
+
     /** Precedes open-ended work. In the front of a coordinator it throws, and the request starts again in a worker. */
     public void requireWorker() {}
 

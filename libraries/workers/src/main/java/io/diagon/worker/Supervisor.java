@@ -148,13 +148,6 @@ public final class Supervisor implements AutoCloseable {
         }
     }
 
-    /** Asks each worker that takes calls about itself. Starts none, and leaves out those that fail or are late. */
-    public <T> List<T> askAll(Duration limit, WorkerCall.Exchange<T> exchange) {
-        return workers().stream()
-                .flatMap(worker -> ask(worker, limit, exchange).stream())
-                .toList();
-    }
-
     /** Asks a worker about itself. Empty if it fails or is late. */
     public <T> Optional<T> ask(WorkerProcess worker, Duration limit, WorkerCall.Exchange<T> exchange) {
         try {

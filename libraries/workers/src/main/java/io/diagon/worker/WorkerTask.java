@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,6 +34,7 @@ public final class WorkerTask extends RequestScope {
     private final List<Usage> threads = new ArrayList<>();
     private volatile long deadlineNanos;
     private volatile boolean isDetached;
+    private volatile LongConsumer onCpu = _ -> {};
     private volatile Runnable beforeChange = () -> {};
     private volatile @Nullable CancelReason reason;
     private long cancelNanos;
@@ -51,6 +53,7 @@ public final class WorkerTask extends RequestScope {
             long nanosNow = COUNTERS.getThreadCpuTime(thread.threadId());
             long bytesNow = COUNTERS.getThreadAllocatedBytes(thread.threadId());
             cpuNanos += nanosNow - nanos;
+            onCpu.accept(nanosNow - nanos);
             allocatedBytes += bytesNow - bytes;
             nanos = nanosNow;
             bytes = bytesNow;
@@ -111,6 +114,11 @@ public final class WorkerTask extends RequestScope {
     @Override
     public void beforeChange() {
         beforeChange.run();
+    }
+
+    /** The listener gets the CPU time of each reading. It must not block. */
+    public void onCpu(LongConsumer listener) {
+        onCpu = listener;
     }
 
     /** Sets the action of {@link #beforeChange}. */

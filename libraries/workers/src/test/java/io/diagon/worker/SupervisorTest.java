@@ -50,6 +50,10 @@ class SupervisorTest {
                     case "leak" -> KEPT.add(new byte[1000]);
                     case "recursion" -> run(work, task);
                     case "polite loop" -> task.checkCancelled();
+                    case "ignored cancel" -> {
+                        Thread.startVirtualThread(() -> task.cancelUnless(() -> false, Duration.ofMillis(20)));
+                        run("polite loop", task);
+                    }
                     case "wait" -> LockSupport.park();
                     case "leak in a part" ->
                         CompletableFuture.runAsync(() -> run("leak", task), CurrentUser.threadPerTask())
@@ -109,6 +113,12 @@ class SupervisorTest {
                 .isEqualTo(error);
         assertThat(pidOf("other") != before).isEqualTo(endsWorker);
         assertThat(pidOf("other") != pidOf("sender")).isEqualTo(endsWorker);
+    }
+
+    @Test
+    void workThatIgnoresItsUserIsCancelled() {
+        assertThatThrownBy(() -> run(callOf("sender", LONG), () -> "ignored cancel", () -> {}))
+                .hasMessageContaining("the task was cancelled");
     }
 
     @Test

@@ -181,7 +181,7 @@ class ByQueryTest extends SharedClusterTest {
                         "")
                 .get("task")
                 .asString();
-        await("/_tasks/" + id, "/task/status/batches", "100");
+        await("/_tasks/" + id, "/task/status/batches", "32");
         fill("sliced", 500, 600);
 
         String rethrottle = "/_delete_by_query/" + id + "/_rethrottle?requests_per_second=-1&group_by=none";
@@ -237,7 +237,7 @@ class ByQueryTest extends SharedClusterTest {
                         "")
                 .get("task")
                 .asString();
-        await("/_tasks/" + id, "/task/status/batches", "100");
+        await("/_tasks/" + id, "/task/status/batches", "32");
         rest.get("/source/_search?scroll=10s");
         await("/source/_stats", "/_all/total/search/scroll_current", "0");
 

@@ -1,8 +1,8 @@
 package io.diagon.coordinator.api.cluster;
 
-import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.api.ingest.IngestStatsWriter;
+import io.diagon.coordinator.api.ingest.PipelineStats;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.ClusterHealth;
 import io.diagon.coordinator.core.admin.CoordinatorHosts;
@@ -17,10 +17,7 @@ import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.JsonMembers;
-import io.diagon.dsl.json.RawJson;
 import io.diagon.error.SearchException;
-import io.diagon.ingest.IngestPipelines;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.shard.JvmAndHost;
 import io.diagon.protocol.shard.ShardStats;
@@ -61,11 +58,11 @@ final class ClusterStatsEndpoint implements RestEndpoint {
 
     private final ClusterStateWatcher watcher;
     private final StatsCollector stats;
-    private final IngestPipelines pipelines;
+    private final PipelineStats pipelines;
     private final CoordinatorClient peers;
 
     ClusterStatsEndpoint(
-            ClusterStateWatcher watcher, StatsCollector stats, IngestPipelines pipelines, CoordinatorClient peers) {
+            ClusterStateWatcher watcher, StatsCollector stats, PipelineStats pipelines, CoordinatorClient peers) {
         this.watcher = watcher;
         this.stats = stats;
         this.pipelines = pipelines;
@@ -134,11 +131,7 @@ final class ClusterStatsEndpoint implements RestEndpoint {
                 .values()
                 .forEach(entry -> entry.ifPresent(entries::add));
         if (nodes.stream().anyMatch(node -> node.getId().equals(stats.ownId()))) {
-            byte[] own = RawJson.bytes(json -> {
-                IngestStatsWriter.writeStats(pipelines.total(), pipelines.used(), json.writeStartObject());
-                json.writeEndObject();
-            });
-            entries.add(Json.parse(ByteString.copyFrom(own), MemoryAccount.upTo(CoordinatorClient.MAX_TREE_BYTES)));
+            entries.add(pipelines.ingest());
         }
         return entries;
     }

@@ -2,6 +2,7 @@ package io.diagon.coordinator.api.cluster;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.api.ingest.IngestStatsWriter;
+import io.diagon.coordinator.api.ingest.PipelineStats;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.NodeSearches;
 import io.diagon.coordinator.core.admin.StatsCollector;
@@ -9,7 +10,6 @@ import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.CoordinatorClient;
 import io.diagon.coordinator.core.cluster.NodeLoad;
 import io.diagon.coordinator.core.search.pipeline.SearchPipelineStats;
-import io.diagon.coordinator.core.search.pipeline.SearchPipelines;
 import io.diagon.coordinator.http.ConnectionStats;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
@@ -20,8 +20,8 @@ import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.JsonMembers;
+import io.diagon.dsl.json.RawJson;
 import io.diagon.error.SearchException;
-import io.diagon.ingest.IngestPipelines;
 import io.diagon.ingest.pipeline.OperationStats;
 import io.diagon.memory.ThreadPoolStats;
 import io.diagon.protocol.cluster.Node;
@@ -30,7 +30,6 @@ import io.diagon.protocol.node.SearchStats;
 import io.diagon.protocol.shard.JvmAndHost;
 import io.diagon.protocol.shard.NodeStats;
 import io.diagon.protocol.shard.ShardStats;
-import io.diagon.script.ScriptThreads;
 import io.diagon.settings.BackpressureSettings;
 import java.util.List;
 import java.util.Map;
@@ -38,6 +37,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.springframework.stereotype.Component;
@@ -62,26 +62,22 @@ final class NodesEndpoint implements RestEndpoint {
     private final ClusterStateWatcher watcher;
     private final StatsCollector stats;
     private final NodeSearches searches;
-    private final IngestPipelines pipelines;
+    private final PipelineStats pipelines;
     private final CoordinatorClient peers;
     private final ConnectionStats connections;
-    private final ScriptThreads scripts;
+
     private final NodeLoad load;
-    private final SearchPipelines searchPipelines;
 
     NodesEndpoint(
             ClusterStateWatcher watcher,
             StatsCollector stats,
             NodeSearches searches,
-            IngestPipelines pipelines,
+            PipelineStats pipelines,
             CoordinatorClient peers,
             ConnectionStats connections,
-            ScriptThreads scripts,
-            NodeLoad load,
-            SearchPipelines searchPipelines) {
+            NodeLoad load) {
         this.load = load;
-        this.searchPipelines = searchPipelines;
-        this.scripts = scripts;
+
         this.connections = connections;
         this.peers = peers;
         this.pipelines = pipelines;
@@ -171,17 +167,19 @@ final class NodesEndpoint implements RestEndpoint {
         List<ThreadPoolStats> pools =
                 ThreadPoolStats.of(host, node.getRolesList().contains(NodeRole.DATA));
         if (isOwn) {
-            pools.addAll(List.of(pipelines.threadStats(), scripts.stats()));
+            pools.addAll(pipelines.pools());
         }
-        NodeStatsWriter.write(
-                isOwn ? scripts.scripts().addStats(host.toBuilder()).build() : host, pools, isWanted, json);
-        if (isWanted.test("ingest")) {
-            IngestStatsWriter.writeStats(
-                    isOwn ? pipelines.total() : new OperationStats(), isOwn ? pipelines.used() : List.of(), json);
+        NodeStatsWriter.write(host, pools, isWanted, json);
+        BiConsumer<String, Json> write = (name, section) -> RawJson.copy(json.writeName(name), section.toBytes());
+        if (isWanted.test("ingest") && isOwn) {
+            pipelines.ingest().members().forEach(write);
+        } else if (isWanted.test("ingest")) {
+            IngestStatsWriter.writeStats(new OperationStats(), List.of(), json);
         }
-        if (isWanted.test("search_pipeline")) {
-            IngestStatsWriter.writeSearchStats(
-                    isOwn ? searchPipelines.stats() : new SearchPipelineStats(), watcher.current(), json);
+        if (isWanted.test("search_pipeline") && isOwn) {
+            pipelines.search().members().forEach(write);
+        } else if (isWanted.test("search_pipeline")) {
+            IngestStatsWriter.writeSearchStats(new SearchPipelineStats(), watcher.current(), json);
         }
         if (isWanted.test("adaptive_selection")) {
             NodeStatsWriter.writeAdaptiveSelection(isOwn ? load.averages() : Map.of(), json);

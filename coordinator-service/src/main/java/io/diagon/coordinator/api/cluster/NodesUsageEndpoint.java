@@ -6,6 +6,8 @@ import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.CoordinatorClient;
 import io.diagon.coordinator.core.search.Searches;
+import io.diagon.coordinator.core.worker.Counts;
+import io.diagon.coordinator.core.worker.NodeProcesses;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
@@ -21,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
@@ -31,13 +34,19 @@ final class NodesUsageEndpoint implements RestEndpoint {
 
     private final ClusterStateWatcher watcher;
     private final StatsCollector stats;
-    private final Searches searches;
+    private final Supplier<Counts> aggregations;
     private final CoordinatorClient peers;
 
-    NodesUsageEndpoint(ClusterStateWatcher watcher, StatsCollector stats, Searches searches, CoordinatorClient peers) {
+    NodesUsageEndpoint(
+            ClusterStateWatcher watcher,
+            StatsCollector stats,
+            Searches searches,
+            NodeProcesses processes,
+            CoordinatorClient peers) {
         this.watcher = watcher;
         this.stats = stats;
-        this.searches = searches;
+        this.aggregations =
+                processes.sum("aggregations", Counts.class, () -> Counts.of(searches.aggregationUsage()), _ -> true);
         this.peers = peers;
     }
 
@@ -75,7 +84,7 @@ final class NodesUsageEndpoint implements RestEndpoint {
                 }
                 if (metrics.isEmpty() || metrics.contains("aggregations")) {
                     // As in _nodes, aggregations have the one type of values "other".
-                    Map<String, Long> counts = isOwn ? searches.aggregationUsage() : Map.of();
+                    Map<String, Long> counts = isOwn ? aggregations.get().byName() : Map.of();
                     JsonMembers.writeByKey(
                             json, "aggregations", counts, count -> json.writeNumberProperty("other", count));
                 }

@@ -6,6 +6,7 @@ import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.NodeResolver;
 import io.diagon.coordinator.core.embedding.Embeddings;
+import io.diagon.coordinator.core.worker.NodeProcesses;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -47,12 +49,14 @@ final class VectorStatsEndpoint implements RestEndpoint {
 
     private final ClusterStateWatcher watcher;
     private final StatsCollector collector;
-    private final Embeddings embeddings;
+    private final Supplier<Embeddings.Progress> embeddings;
 
-    VectorStatsEndpoint(ClusterStateWatcher watcher, StatsCollector collector, Embeddings embeddings) {
+    VectorStatsEndpoint(
+            ClusterStateWatcher watcher, StatsCollector collector, Embeddings embeddings, NodeProcesses processes) {
         this.watcher = watcher;
         this.collector = collector;
-        this.embeddings = embeddings;
+        this.embeddings = processes.sum(
+                "embeddings", Embeddings.Progress.class, embeddings::progress, NodeProcesses.gauges("pendingChunks"));
     }
 
     @Override
@@ -114,7 +118,7 @@ final class VectorStatsEndpoint implements RestEndpoint {
     }
 
     private RestResponse embeddings() {
-        Embeddings.Progress progress = embeddings.progress();
+        Embeddings.Progress progress = embeddings.get();
         return RestResponse.object(json -> {
             json.writeObjectPropertyStart("nodes");
             json.writeObjectPropertyStart(collector.ownId());

@@ -51,11 +51,17 @@ final class Ranking<Q> {
         }
     }
 
-    /** @param group equal for the searches of a group; unused without groups */
-    void offer(long millis, String group, Measurements measured, Supplier<Q> query) {
-        if (limits.isGrouped || millis >= windowEnd || measured.sum(metric) > floor) {
+    /**
+     * Returns false if the search is known to be too cheap.
+     *
+     * @param group equal for the searches of a group; unused without groups
+     */
+    boolean offer(long millis, String group, Measurements measured, Supplier<Q> query) {
+        boolean mayEnter = limits.isGrouped || millis >= windowEnd || measured.sum(metric) > floor;
+        if (mayEnter) {
             add(millis, group, measured, query);
         }
+        return mayEnter;
     }
 
     private synchronized void add(long millis, String group, Measurements measured, Supplier<Q> query) {

@@ -31,7 +31,8 @@ record RecordedSearch(
         boolean hasStatistics,
         int shards,
         boolean hasFailed,
-        RequestCost cost,
+        long queryMillis,
+        long fetchMillis,
         String user,
         String opaqueId,
         String traceId) {
@@ -39,6 +40,7 @@ record RecordedSearch(
 
     static RecordedSearch of(SearchRequest search, @Nullable SearchResponse response, int maxSourceBytes) {
         ByteString source = search.caller().source();
+        RequestCost cost = search.cancellation().cost();
         return new RecordedSearch(
                 UUID.randomUUID().toString(),
                 indices(search, response).limit(MAX_INDICES).toList(),
@@ -51,7 +53,8 @@ record RecordedSearch(
                 search.options().statistics(),
                 response == null ? 0 : response.plan().totalShards(),
                 response == null,
-                search.cancellation().cost(),
+                cost.millis(TimedPhase.QUERY) + cost.millis(TimedPhase.DFS_QUERY),
+                cost.millis(TimedPhase.FETCH),
                 search.access().user().name(),
                 Trace.current().opaqueId(),
                 Trace.current().id());
@@ -98,8 +101,8 @@ record RecordedSearch(
             json.writeStringProperty("source", source);
             json.writeBooleanProperty("source_truncated", isTruncated);
             json.writeObjectPropertyStart("phase_latency_map");
-            json.writeNumberProperty("query", cost.millis(TimedPhase.QUERY) + cost.millis(TimedPhase.DFS_QUERY));
-            json.writeNumberProperty("fetch", cost.millis(TimedPhase.FETCH));
+            json.writeNumberProperty("query", queryMillis);
+            json.writeNumberProperty("fetch", fetchMillis);
             json.writeEndObject();
         }
     }

@@ -4,19 +4,21 @@ import io.diagon.coordinator.core.cluster.RequestCost;
 import io.diagon.coordinator.core.search.Searches;
 import io.diagon.coordinator.core.search.model.SearchRequest;
 import io.diagon.coordinator.core.search.model.SearchResponse;
+import io.diagon.coordinator.core.worker.NodeProcesses;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
 import io.diagon.settings.TopQuerySettings;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
  * Ranks the searches of this coordinator by each enabled {@link Metric}. The rankings are only in its memory.
- * Thread-safe.
+ * A worker passes a search to its front if it may enter one of its own rankings. Thread-safe.
  */
 public final class TopQueries implements Searches.Listener {
     private record Settings(
@@ -25,7 +27,17 @@ public final class TopQueries implements Searches.Listener {
             List<String> excluded,
             int maxSourceBytes) {}
 
+    private record Offer(RecordedSearch search, Measurements measured) {}
+
+    private final boolean isWorker;
+    private final Consumer<Offer> toFront;
     private volatile Settings settings = new Settings(Map.of(), false, List.of(), 0);
+
+    public TopQueries(NodeProcesses processes) {
+        this.isWorker = processes.isWorker();
+        this.toFront = processes.event(
+                "top query", Offer.class, offer -> offer(offer.search.shape(), offer.measured, offer::search));
+    }
 
     /** @param cluster the cluster settings */
     public synchronized void configure(Map<String, String> cluster) {
@@ -67,10 +79,18 @@ public final class TopQueries implements Searches.Listener {
         String group = now.isGrouped ? RecordedSearch.shape(search) : "";
         Supplier<RecordedSearch> recorded =
                 SingletonSupplier.of(() -> RecordedSearch.of(search, response, now.maxSourceBytes))::obtain;
-        long millis = System.currentTimeMillis();
-        for (Ranking<RecordedSearch> ranking : now.enabled.values()) {
-            ranking.offer(millis, group, measured, recorded);
+        if (offer(group, measured, recorded) && isWorker) {
+            toFront.accept(new Offer(recorded.get(), measured));
         }
+    }
+
+    private boolean offer(String group, Measurements measured, Supplier<RecordedSearch> search) {
+        long millis = System.currentTimeMillis();
+        boolean mayEnter = false;
+        for (Ranking<RecordedSearch> ranking : settings.enabled.values()) {
+            mayEnter |= ranking.offer(millis, group, measured, search);
+        }
+        return mayEnter;
     }
 
     /** @throws SearchException ILLEGAL_ARGUMENT if the metric is disabled */

@@ -11,6 +11,8 @@ import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
 import io.diagon.coordinator.core.tasks.SearchTasks;
 import io.diagon.coordinator.core.tasks.Task;
 import io.diagon.coordinator.core.tasks.TaskRegistry;
+import io.diagon.coordinator.core.worker.Counts;
+import io.diagon.coordinator.core.worker.NodeProcesses;
 import io.diagon.coordinator.http.GlobalParameters;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
@@ -37,6 +39,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.stereotype.Component;
@@ -58,11 +61,13 @@ final class SqlEndpoint implements RestEndpoint {
     private final SearchTasks timeouts;
     private final SpillDirectory spills;
     private final QueryStats stats;
+    private final Supplier<Counts> statsOfNode;
 
     SqlEndpoint(
             ClusterStateWatcher watcher,
             Searches searches,
             TaskRegistry tasks,
+            NodeProcesses processes,
             SearchTasks timeouts,
             SpillDirectory spills,
             InstantSource clock,
@@ -75,6 +80,11 @@ final class SqlEndpoint implements RestEndpoint {
         this.spills = spills;
         this.stats = new QueryStats(
                 clock, () -> QuerySettings.STATS_SECONDS.in(watcher.current().settings()));
+        this.statsOfNode = processes.sum(
+                "sql",
+                Counts.class,
+                () -> Counts.of(stats.values()),
+                path -> path.size() == 1 || path.getLast().endsWith("_total"));
     }
 
     @Override
@@ -95,7 +105,8 @@ final class SqlEndpoint implements RestEndpoint {
 
     /** The clients expect this JSON as plain text. */
     private RestResponse stats() {
-        return RestResponse.text(JsonMapper.shared().writeValueAsString(stats.values()));
+        return RestResponse.text(
+                JsonMapper.shared().writeValueAsString(statsOfNode.get().byName()));
     }
 
     private static Action action(Language language) {

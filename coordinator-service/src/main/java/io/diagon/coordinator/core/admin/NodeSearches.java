@@ -1,7 +1,6 @@
 package io.diagon.coordinator.core.admin;
 
 import io.diagon.coordinator.core.cluster.NodeClient;
-import io.diagon.coordinator.core.tasks.SearchTasks;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.node.SearchStats;
@@ -13,6 +12,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** Collects the statistics of the searches that run on nodes. */
 public final class NodeSearches {
@@ -20,13 +20,13 @@ public final class NodeSearches {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final NodeClient client;
-    private final SearchTasks own;
+    private final Supplier<Long> completed;
     private final String ownId;
 
     /** @param ownId the id of this node */
-    public NodeSearches(NodeClient client, SearchTasks own, String ownId) {
+    public NodeSearches(NodeClient client, Supplier<Long> completed, String ownId) {
         this.client = client;
-        this.own = own;
+        this.completed = completed;
         this.ownId = ownId;
     }
 
@@ -38,7 +38,9 @@ public final class NodeSearches {
         Map<Node, SearchStatsRequest> requests = new LinkedHashMap<>();
         for (Node node : nodes) {
             if (node.getId().equals(ownId)) {
-                collected.put(node, own.stats());
+                collected.put(
+                        node,
+                        SearchStats.newBuilder().setCompleted(completed.get()).build());
             } else if (node.getRolesList().contains(NodeRole.DATA)) {
                 requests.put(node, SearchStatsRequest.getDefaultInstance());
             }

@@ -5,9 +5,6 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.cluster.NodeClient;
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.error.SearchException;
-import io.diagon.memory.RequestBreaker;
-import io.diagon.metrics.HotThreads;
-import io.diagon.metrics.ProcessCounters;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
@@ -36,7 +33,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Supplier;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -49,24 +46,25 @@ public final class StatsCollector {
 
     private final NodeClient client;
     private final String ownId;
-    private final RequestBreaker breaker;
+    private final Function<NodeStatsRequest, NodeStats> own;
     private final Duration waitForNodes;
 
     /** @param ownId the id of this node, whose own statistics need no request */
-    public StatsCollector(NodeClient client, String ownId, RequestBreaker breaker) {
-        this(client, ownId, breaker, TIMEOUT);
+    public StatsCollector(NodeClient client, String ownId, Function<NodeStatsRequest, NodeStats> own) {
+        this(client, ownId, own, TIMEOUT);
     }
 
-    private StatsCollector(NodeClient client, String ownId, RequestBreaker breaker, Duration waitForNodes) {
+    private StatsCollector(
+            NodeClient client, String ownId, Function<NodeStatsRequest, NodeStats> own, Duration waitForNodes) {
         this.waitForNodes = waitForNodes;
-        this.breaker = breaker;
+        this.own = own;
         this.client = client;
         this.ownId = ownId;
     }
 
     /** A collector that waits this long for the statistics of nodes and indices. */
     public StatsCollector within(Duration wait) {
-        return new StatsCollector(client, ownId, breaker, wait);
+        return new StatsCollector(client, ownId, own, wait);
     }
 
     /** The id of this node. */
@@ -149,15 +147,14 @@ public final class StatsCollector {
 
     /** Collects the statistics of the nodes and their shards. Other coordinators are left out. */
     public Collected ofNodes(Collection<Node> nodes) {
-        return ofNodes(nodes, NodeStatsRequest.newBuilder().setWithNode(true).build(), this::own);
+        return ofNodes(nodes, NodeStatsRequest.newBuilder().setWithNode(true).build());
     }
 
     /** Does not wait for writes. Other coordinators are left out. */
     public Collected ofProcesses(Collection<Node> nodes) {
         return ofNodes(
                 nodes,
-                NodeStatsRequest.newBuilder().setWithNode(true).setRecent(true).build(),
-                this::own);
+                NodeStatsRequest.newBuilder().setWithNode(true).setRecent(true).build());
     }
 
     /** The entries of the ledgers of these data nodes. */
@@ -171,21 +168,13 @@ public final class StatsCollector {
                 waitForNodes);
     }
 
-    private NodeStats own() {
-        return NodeStats.newBuilder().setHost(ProcessCounters.read(breaker)).build();
-    }
-
     /** Other coordinators are left out. */
     public Collected hotThreads(Collection<Node> nodes, HotThreadsRequest request) {
         return ofNodes(
-                nodes,
-                NodeStatsRequest.newBuilder().setHotThreads(request).build(),
-                () -> NodeStats.newBuilder()
-                        .setHotThreads(HotThreads.describe(request))
-                        .build());
+                nodes, NodeStatsRequest.newBuilder().setHotThreads(request).build());
     }
 
-    private Collected ofNodes(Collection<Node> nodes, NodeStatsRequest request, Supplier<NodeStats> own) {
+    private Collected ofNodes(Collection<Node> nodes, NodeStatsRequest request) {
         Map<Node, NodeStatsRequest> requests = new LinkedHashMap<>();
         nodes.stream()
                 .filter(node -> node.getRolesList().contains(NodeRole.DATA)
@@ -194,7 +183,7 @@ public final class StatsCollector {
         Collected collected = collect(requests, waitForNodes);
         nodes.stream()
                 .filter(node -> node.getId().equals(ownId))
-                .forEach(node -> collected.nodes().put(node, own.get()));
+                .forEach(node -> collected.nodes().put(node, own.apply(request)));
         return collected;
     }
 

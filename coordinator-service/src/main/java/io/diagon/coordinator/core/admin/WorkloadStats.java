@@ -26,17 +26,17 @@ import java.util.stream.Collectors;
 
 /** Collects the ledgers of the nodes, as the JSON of {@code _wlm/stats}. Thread-safe. */
 public final class WorkloadStats {
-    private final Ledger ledger;
+    private final NodeLedger ledger;
     private final StatsCollector stats;
     private final CoordinatorClient peers;
 
-    public WorkloadStats(Ledger ledger, StatsCollector stats, CoordinatorClient peers) {
+    public WorkloadStats(NodeLedger ledger, StatsCollector stats, CoordinatorClient peers) {
         this.ledger = ledger;
         this.stats = stats;
         this.peers = peers;
     }
 
-    /** The entries of this coordinator. A user may have several. */
+    /** The entries of this coordinator. Blocks. */
     public List<WorkloadUsage> own() {
         return ledger.usage();
     }

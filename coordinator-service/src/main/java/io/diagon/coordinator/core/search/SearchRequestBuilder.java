@@ -27,6 +27,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.RemoteNames;
 import io.diagon.memory.RequestMemory;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.SearchBody;
@@ -119,7 +120,13 @@ final class SearchRequestBuilder {
             targets.forEach(target -> target.filters().forEach(expensive::reject));
         }
         for (String type : context.aggregationTypes()) {
-            aggregationUsage.computeIfAbsent(type, _ -> new LongAdder()).increment();
+            LongAdder uses = aggregationUsage.computeIfAbsent(type, _ -> new LongAdder());
+            RequestScope scope = RequestScope.current();
+            if (scope.isInFront()) {
+                caller.memory().onClose(() -> uses.add(scope.hasMoved() ? 0 : 1));
+            } else {
+                uses.increment();
+            }
         }
         return new SearchRequest(
                 caller, targets, search.build(), options.withDefaults(now.settings()), new Cancellation(), steps);

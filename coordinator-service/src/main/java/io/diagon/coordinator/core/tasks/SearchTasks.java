@@ -6,7 +6,7 @@ import io.diagon.error.SearchException;
 import io.diagon.memory.FairShare;
 import io.diagon.memory.Ledger;
 import io.diagon.memory.RequestMemory;
-import io.diagon.protocol.node.SearchStats;
+import io.diagon.memory.RequestScope;
 import java.time.Duration;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
@@ -49,8 +49,13 @@ public final class SearchTasks implements AutoCloseable {
             memory.onClose(() -> running.release(user, 1));
         }
         Task task = tasks.register(ACTION, description, memory, parent);
-        memory.onClose(() -> tasks.ledger().countSearch(user, task.isCancelled()));
-        memory.onClose(completed::increment);
+        RequestScope scope = RequestScope.current();
+        memory.onClose(() -> {
+            if (!scope.hasMoved()) {
+                tasks.ledger().countSearch(user, task.isCancelled());
+                completed.increment();
+            }
+        });
         return task;
     }
 
@@ -66,8 +71,8 @@ public final class SearchTasks implements AutoCloseable {
     }
 
     /** Counts the searches of clients. */
-    public SearchStats stats() {
-        return SearchStats.newBuilder().setCompleted(completed.sum()).build();
+    public long completed() {
+        return completed.sum();
     }
 
     @Override

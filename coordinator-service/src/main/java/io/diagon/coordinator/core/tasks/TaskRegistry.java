@@ -8,8 +8,6 @@ import io.diagon.memory.FairShare;
 import io.diagon.memory.Ledger;
 import io.diagon.memory.RequestMemory;
 import io.diagon.memory.RequestScope;
-import io.diagon.worker.CancelReason;
-import io.diagon.worker.WorkerCall;
 import io.diagon.worker.WorkerTask;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -181,9 +179,9 @@ public final class TaskRegistry {
     }
 
     /** The front lists a request while the work passes it to a worker. */
-    public <T> T callInWorker(Request request, WorkerCall call, Function<Task, T> work) {
+    public <T> T callInWorker(Request request, Runnable cancel, Function<Task, T> work) {
         Task task = newTask(lastNumber.incrementAndGet(), request);
-        task.onCancelByUser(() -> call.cancel(CancelReason.REQUESTED));
+        task.onCancelByUser(cancel);
         return call(add(task), work);
     }
 
@@ -192,6 +190,7 @@ public final class TaskRegistry {
         Task task = newTask(number, request);
         task.setRequest(scope);
         scope.onCancel(task.cancellation()::cancel);
+        scope.onCpu(nanos -> ledger.addCpu(memory.user(), nanos));
         forwarded.put(scope, task);
         memory.onClose(() -> forwarded.remove(scope));
     }

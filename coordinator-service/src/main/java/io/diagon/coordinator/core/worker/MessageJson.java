@@ -6,6 +6,7 @@ import io.diagon.dsl.json.Json;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.ValueSerializer;
@@ -34,6 +35,10 @@ final class MessageJson {
 
     static ByteString write(Object value) {
         return UnsafeByteOperations.unsafeWrap(MAPPER.writeValueAsBytes(value));
+    }
+
+    static <T> T add(JsonNode older, T newer, Class<T> type) {
+        return read(write(Sums.add(older, read(write(newer), JsonNode.class))), type);
     }
 
     static <T> T read(ByteString json, Class<T> type) {

@@ -1,5 +1,7 @@
 package io.diagon.coordinator.core.worker;
 
+import com.google.common.cache.Cache;
+import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import io.diagon.protocol.worker.ForwardedRequest;
@@ -13,26 +15,44 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /**
  * Lets the front and the workers of a coordinator look like one node. All of them create the same beans, so a bean
  * declares a message once, with its handler, and uses the result in any process. Sending blocks. Thread-safe.
  */
-public final class NodeProcesses {
+public final class NodeProcesses implements AutoCloseable {
     /** The front reads no longer answer. */
     public static final int MAX_ANSWER_BYTES = 4 << 20;
     /** The front waits so long for an answer that needs no work. */
     public static final Duration ANSWER_TIME = Duration.ofSeconds(3);
 
+    /** A number with this name is the maximum of the processes, and no sum. */
+    public static final String HIGHEST = "highest";
+    /** A worker that ends loses the counts of this time at most. */
+    private static final long POLL_SECONDS = 10;
+
     private final @Nullable Supervisor supervisor;
     private final @Nullable FrontClient front;
     private final Map<String, Function<ByteString, Object>> handlers = new ConcurrentHashMap<>();
+    /** Sums do not ask these, so a request with several sums waits only once. */
+    private final Cache<WorkerProcess, Boolean> late =
+            CacheBuilder.newBuilder().expireAfterWrite(ANSWER_TIME).build();
+
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofVirtual().name("worker-statistics").factory());
 
     /** A front has a supervisor, and a worker has a front. A coordinator without workers has neither. */
     public NodeProcesses(@Nullable Supervisor supervisor, @Nullable FrontClient front) {
@@ -70,6 +90,64 @@ public final class NodeProcesses {
             return true;
         });
         return event -> Objects.requireNonNull(front).tell(message(name, event));
+    }
+
+    /**
+     * Declares statistics. The result adds the numbers of the workers to those of this process. A worker that is late
+     * or has ended counts with its last answer.
+     *
+     * @param own the statistics of one process
+     * @param outlivesWorker gets the path of a member; false for gauges, and for objects that no longer exist
+     */
+    public <T> Supplier<T> sum(String name, Class<T> type, Supplier<T> own, Predicate<List<String>> outlivesWorker) {
+        handlers.put(name, _ -> own.get());
+        if (supervisor == null) {
+            return own;
+        }
+        OfWorkers workers = new OfWorkers(name, outlivesWorker);
+        var _ = timer.scheduleWithFixedDelay(workers::read, POLL_SECONDS, POLL_SECONDS, TimeUnit.SECONDS);
+        return () -> MessageJson.add(workers.read(), own.get(), type);
+    }
+
+    /** For {@link #sum}: only the members with these names end with their worker. */
+    public static Predicate<List<String>> gauges(String... names) {
+        Set<String> gauges = Set.of(names);
+        return path -> !gauges.contains(path.getLast());
+    }
+
+    /** One statistic of all workers, also of those that have ended. */
+    private final class OfWorkers {
+        private final String name;
+        private final Predicate<List<String>> outlivesWorker;
+        private final Map<WorkerProcess, JsonNode> last = new LinkedHashMap<>();
+        private JsonNode ofEnded = MissingNode.getInstance();
+
+        OfWorkers(String name, Predicate<List<String>> outlivesWorker) {
+            this.name = name;
+            this.outlivesWorker = outlivesWorker;
+        }
+
+        synchronized JsonNode read() {
+            List<WorkerProcess> asked = workers().stream()
+                    .filter(worker -> late.getIfPresent(worker) == null)
+                    .toList();
+            long start = System.nanoTime();
+            Map<WorkerProcess, JsonNode> answers = ask(asked, name, true, JsonNode.class, ANSWER_TIME);
+            if (System.nanoTime() - start >= ANSWER_TIME.toNanos()) {
+                asked.stream().filter(worker -> !answers.containsKey(worker)).forEach(worker -> late.put(worker, true));
+            }
+            last.putAll(answers);
+            List<WorkerProcess> running = workers();
+            last.forEach((worker, answer) -> ofEnded = running.contains(worker) ? ofEnded : Sums.add(ofEnded, answer));
+            last.keySet().retainAll(running);
+            ofEnded = Sums.retain(ofEnded, List.of(), outlivesWorker);
+            return last.values().stream().reduce(ofEnded, Sums::add);
+        }
+    }
+
+    @Override
+    public void close() {
+        timer.shutdownNow();
     }
 
     /** Handles a message of another process, and returns the answer. */

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.core.write;
 
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.write.WriteResult.Outcome;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -35,14 +36,16 @@ public final class WriteMetrics {
     /** Counts one operation. Ignores an outcome that this version does not know. */
     public void recordWrite(Outcome outcome) {
         Counter counter = outcomes.get(outcome);
-        if (counter != null) {
+        if (counter != null && !RequestScope.current().hasMoved()) {
             counter.increment();
         }
     }
 
     /** Counts the items and the body size of one bulk request. */
     public void recordBulk(int items, int bytes) {
-        bulkItems.increment(items);
-        bulkBytes.increment(bytes);
+        if (!RequestScope.current().hasMoved()) {
+            bulkItems.increment(items);
+            bulkBytes.increment(bytes);
+        }
     }
 }

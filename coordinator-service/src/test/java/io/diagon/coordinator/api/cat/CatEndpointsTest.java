@@ -10,7 +10,7 @@ import io.diagon.coordinator.core.cluster.NodeConnections;
 import io.diagon.coordinator.core.cluster.NodeLoad;
 import io.diagon.coordinator.core.cluster.TestClient;
 import io.diagon.coordinator.http.RestCalls;
-import io.diagon.memory.RequestBreaker;
+import io.diagon.metrics.ProcessCounters;
 import io.diagon.protocol.cluster.ClusterStateMessage;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.IndexRouting;
@@ -94,8 +94,10 @@ class CatEndpointsTest {
             new ClusterStateWatcher((known, wait) -> Optional.of(ClusterState.of(STATE)), Duration.ofSeconds(1), false);
     private final NodeConnections connections = new NodeConnections(
             node -> InProcessChannelBuilder.forName("recovery").directExecutor().build());
-    private final StatsCollector stats =
-            new StatsCollector(TestClient.of(connections, new NodeLoad()), "own", new RequestBreaker(() -> 0));
+    private final StatsCollector stats = new StatsCollector(
+            TestClient.of(connections, new NodeLoad()),
+            "own",
+            _ -> NodeStats.newBuilder().setHost(ProcessCounters.read()).build());
     private Server server;
 
     @BeforeEach

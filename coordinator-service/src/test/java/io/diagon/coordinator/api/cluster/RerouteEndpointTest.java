@@ -15,7 +15,7 @@ import io.diagon.coordinator.http.RestMethod;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.SearchException;
 import io.diagon.membership.MasterAddresses;
-import io.diagon.memory.RequestBreaker;
+import io.diagon.metrics.ProcessCounters;
 import io.diagon.protocol.cluster.AllocationDecision;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.ClusterStateMessage;
@@ -29,6 +29,7 @@ import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.RerouteResponse;
 import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.shard.NodeStats;
 import io.grpc.Server;
 import io.grpc.inprocess.InProcessChannelBuilder;
 import io.grpc.inprocess.InProcessServerBuilder;
@@ -121,7 +122,7 @@ class RerouteEndpointTest {
                                     InProcessChannelBuilder.forName("nobody").build()),
                             new NodeLoad()),
                     "own",
-                    new RequestBreaker(() -> 0))));
+                    _ -> NodeStats.newBuilder().setHost(ProcessCounters.read()).build())));
     private Server server;
 
     @BeforeEach

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.core.search.fanout;
 
+import io.diagon.memory.RequestScope;
 import io.diagon.metrics.LatencyBuckets;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -70,7 +71,7 @@ public final class SearchMetrics {
         if (hasTimedOut) {
             timedOut.increment();
         }
-        if (failures > 0) {
+        if (failures > 0 && !RequestScope.current().hasMoved()) {
             partial.increment();
             failedShards.increment(failures);
         }
