@@ -3,7 +3,7 @@
 x-node: &node
   restart: unless-stopped
   stop_grace_period: 1m
-  mem_limit: 1g
+  mem_limit: 1536m
 
 x-settings: &settings
   DIAGON_SECURITY_ALLOW_INSECURE_NETWORK: "true"

@@ -9,8 +9,8 @@ master:
 coordinator:
   replicas: 1
   resources:
-    requests: {cpu: 100m, memory: 384Mi}
-    limits: {memory: 768Mi}
+    requests: {cpu: 100m, memory: 512Mi}
+    limits: {memory: 1536Mi}
 dataNode:
   resources:
     requests: {cpu: 100m, memory: 768Mi}

@@ -45,7 +45,7 @@ defaultResources:
   # -- Default requests and limits of coordinators
   coordinator:
     requests: {cpu: 200m, memory: 1Gi}
-    limits: {memory: 1Gi}
+    limits: {memory: 1536Mi}
   # -- Default requests and limits of data nodes
   dataNode:
     requests: {cpu: 300m, memory: 1Gi}

@@ -10,8 +10,6 @@ master:
   persistence: {size: 1Gi}
 coordinator:
   replicas: 2
-  resources:
-    limits: {memory: 768Mi}
 dataNode:
   resources:
     limits: {memory: 768Mi}

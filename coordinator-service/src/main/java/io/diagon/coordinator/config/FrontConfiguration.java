@@ -1,5 +1,6 @@
 package io.diagon.coordinator.config;
 
+import com.sun.management.OperatingSystemMXBean;
 import io.diagon.coordinator.core.access.AuditLog;
 import io.diagon.coordinator.core.access.resources.SecuritySource;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
@@ -18,6 +19,7 @@ import io.diagon.worker.WorkerCommand;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.io.Closeable;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -45,14 +47,20 @@ class FrontConfiguration {
     private static final long MIN_HEAP_BYTES = 128 << 20;
 
     @Bean
-    Supervisor supervisor(@Value("${diagon.worker.heap:0}") DataSize configured, Ledger ledger) {
-        long heap = Math.max(
-                MIN_HEAP_BYTES,
-                configured.toBytes() > 0
-                        ? configured.toBytes()
-                        : 2 * Runtime.getRuntime().maxMemory());
+    Supervisor supervisor(
+            @Value("${diagon.worker.heap:0}") DataSize ownHeap,
+            @Value("${diagon.worker.total-memory:0}") DataSize ownTotal,
+            Ledger ledger) {
+        long total = ownTotal.toBytes() > 0
+                ? ownTotal.toBytes()
+                : ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class)
+                        .getTotalMemorySize();
+        long usual = Math.min(2 * Runtime.getRuntime().maxMemory(), total / 3);
+        long heap = Math.max(MIN_HEAP_BYTES, ownHeap.toBytes() > 0 ? ownHeap.toBytes() : usual);
         WorkerCommand command = WorkerCommand.of(WorkerApplication.class);
-        return new Supervisor("requests", command, heap, Math.max(MIN_HEAP_BYTES, heap / 4), ledger);
+        Supervisor supervisor = new Supervisor("requests", command, heap, Math.max(MIN_HEAP_BYTES, heap / 4), ledger);
+        supervisor.limitMemory(total);
+        return supervisor;
     }
 
     @Bean

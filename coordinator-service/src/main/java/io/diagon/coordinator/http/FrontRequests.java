@@ -18,6 +18,7 @@ import io.diagon.worker.WorkerTask;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultHttpRequest;
+import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObject;
@@ -27,10 +28,13 @@ import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.util.concurrent.Future;
 import io.netty.util.concurrent.ImmediateEventExecutor;
+import io.netty.util.concurrent.Promise;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
 /** The worker answers the requests that {@link WorkerRequests} passes to it. Thread-safe. */
@@ -73,6 +77,7 @@ final class FrontRequests implements Worker.Handler {
         HttpRequest request = new DefaultHttpRequest(
                 HttpVersion.HTTP_1_1, HttpMethod.valueOf(forwarded.getMethod()), forwarded.getUri());
         forwarded.getHeadersMap().forEach(request.headers()::set);
+        Response response;
         try (RequestBodies.Body body = bodies.open(CurrentUser.name())) {
             task.onCancel(body.memory()::abandon);
             tasks.registerForwarded(
@@ -90,30 +95,34 @@ final class FrontRequests implements Worker.Handler {
             }
             await(forwarded.getState());
             RestSecurity.Login login = security.forwarded(request, forwarded.getUser(), forwarded.getAddress());
-            Response response = new Response(socket, login);
+            response = new Response(socket, login);
             task.onChange(response::announceChange);
             dispatcher.dispatch(
                     request, login, body, null, new HttpResponseStream(response, request, true), task, null);
-            if (!response.next.getIsLast()) {
-                throw new SearchException(ErrorCode.TASK_CANCELLED, "the response is incomplete");
-            }
-            return response.next.build().toByteString();
         }
+        return response.lastFrame();
     }
 
     private void await(WatchStateRequest ofFront) {
+        if (!ofFront.getClusterUuid().equals(watcher.current().clusterUuid())
+                && watcher.current().known()) {
+            watcher.refresh(); // the versions of two clusters have no order
+            return;
+        }
         Predicate<ClusterState> isReached = state -> state.reaches(ofFront.getTerm(), ofFront.getVersion());
         if (!isReached.test(watcher.current()) && !watcher.await(isReached, STATE_TIME)) {
             throw new SearchException(ErrorCode.WORKER_UNAVAILABLE, "the worker lacks the cluster state of its front");
         }
     }
 
-    /** Its writes block, and throw {@link UncheckedIOException} if the front has closed the socket. */
+    /** Other threads send the parts of a long response, so the wait for a slow client has its usual limits. */
     private final class Response implements ResponseChannel {
         private final FrameSocket socket;
         private final RestSecurity.Login login;
         private final ResponsePart.Builder next = ResponsePart.newBuilder();
         private boolean hasSent;
+        private CompletableFuture<?> sending = CompletableFuture.allOf();
+        
 
         Response(FrameSocket socket, RestSecurity.Login login) {
             this.socket = socket;
@@ -122,14 +131,25 @@ final class FrontRequests implements Worker.Handler {
 
         synchronized void announceChange() {
             if (!hasSent) {
-                send(ResponsePart.newBuilder().setAnnouncesChange(true));
+                hasSent = true;
+                ResponsePart.Builder part = ResponsePart.newBuilder().setAnnouncesChange(true);
+                login.reportTo(part);
+                send(part.build());
             }
         }
 
-        private synchronized void send(ResponsePart.Builder part) {
-            hasSent = true;
+        /** The request has released its memory by now, and the front limits the wait for its client. */
+        ByteString lastFrame() {
+sending.join();
+if (!next.getIsLast()) { throw new SearchException(ErrorCode.TASK_CANCELLED, "the response is incomplete"); }
+var _ = Thread.interrupted(); // would close the socket
+return next.build().toByteString();
+        }
+
+        private void send(ResponsePart part) {
+            var _ = Thread.interrupted(); // would close the socket
             try {
-                socket.send(part.build().toByteString());
+                socket.send(part.toByteString());
             } catch (IOException lost) {
                 throw new UncheckedIOException(lost);
             }
@@ -141,22 +161,25 @@ final class FrontRequests implements Worker.Handler {
         }
 
         @Override
-        public Future<?> write(HttpObject part) {
+        public synchronized Future<?> write(HttpObject part) {
             if (part instanceof HttpResponse head) {
                 login.reportTo(next.setStatus(head.status().code()));
                 FRAMING.forEach(head.headers()::remove);
                 head.headers().forEach(header -> next.putHeaders(header.getKey(), header.getValue()));
             }
-            if (part instanceof HttpContent content) {
-                next.setContent(UnsafeByteOperations.unsafeWrap(
-                                content.content().nioBuffer()))
-                        .setIsMemoryShort(isMemoryShort());
-                if (!next.getIsLast()) {
-                    send(next);
-                    next.clear();
-                }
+            Promise<Boolean> sent = ImmediateEventExecutor.INSTANCE.newPromise();
+            if (!(part instanceof HttpContent content)) {
+                return sent.setSuccess(true);
             }
-            return ImmediateEventExecutor.INSTANCE.newSucceededFuture(true);
+            next.setContent(UnsafeByteOperations.unsafeWrap(content.content().nioBuffer()));
+hasSent = true;
+if (next.getIsLast()) { return sent.setSuccess(true); }
+ResponsePart message = next.build();
+next.clear();
+            sending = sending.thenRunAsync(() -> send(message), Thread::startVirtualThread).whenComplete((_, lost) -> {
+                var _ = lost == null ? sent.setSuccess(true) : sent.setFailure(lost);
+            });
+            return sent;
         }
 
         @Override

@@ -362,7 +362,7 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
 
     @Override
     public boolean isMemoryShort() {
-        return connections.bodies().isMemoryShort() || connections.dispatcher().isWorkerMemoryShort();
+        return connections.bodies().isMemoryShort();
     }
 
     private boolean onLoop() {

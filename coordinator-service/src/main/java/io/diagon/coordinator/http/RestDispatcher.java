@@ -59,10 +59,6 @@ final class RestDispatcher {
         return worker != null;
     }
 
-    boolean isWorkerMemoryShort() {
-        return worker != null && worker.isMemoryShort();
-    }
-
     /**
      * Processes a request.
      *
@@ -205,10 +201,14 @@ final class RestDispatcher {
                 }
                 return decoder.isNeeded();
             }
-            move = () -> relay(to, forwarded, route.action().isRead() || target.method() == RestMethod.GET);
+            boolean isRead = route.action().isRead();
+            move = () -> relay(
+                    to,
+                    forwarded,
+                    isRead || target.method() == RestMethod.GET || route.placement() == Placement.SMALL_WRITE);
             if (body.rest() == null
                     && decoder.isSmall(body.size(), route.placement().maxBytes())
-                    && ContentFormat.of(query) == ContentFormat.JSON) {
+                    && (!isRead || ContentFormat.of(query) == ContentFormat.JSON)) {
                 return false;
             }
             moveToWorker(front);
@@ -237,9 +237,9 @@ final class RestDispatcher {
             });
         }
 
-        private void relay(WorkerRequests to, WorkerRequests.Request forwarded, boolean isRead) {
+        private void relay(WorkerRequests to, WorkerRequests.Request forwarded, boolean isRepeatable) {
             try {
-                to.relay(forwarded, isRead, out, this::audit);
+                to.relay(forwarded, isRepeatable, out, this::audit);
                 finish();
             } catch (RuntimeException failure) {
                 if (!out.hasStarted()) {

@@ -35,7 +35,6 @@ public final class WorkerRequests {
     private final Supervisor supervisor;
     private final TaskRegistry tasks;
     private final Supplier<ClusterState> state;
-    private volatile boolean isMemoryShort;
 
     public WorkerRequests(Supervisor supervisor, TaskRegistry tasks, Supplier<ClusterState> state) {
         this.supervisor = supervisor;
@@ -57,11 +56,6 @@ public final class WorkerRequests {
             Peer peer,
             long startNanos) {}
 
-    /** As the last response of a worker has reported it. */
-    boolean isMemoryShort() {
-        return isMemoryShort;
-    }
-
     /** Returns the body as JSON. Blocks. */
     ByteString decode(Request request) {
         return run(request, newCall(request), task -> socket -> {
@@ -73,18 +67,18 @@ public final class WorkerRequests {
     /**
      * Writes the whole response but does not finish it. Blocks.
      *
-     * @param isRead whether the request may run twice, unless the worker announces a change
+     * @param isRepeatable whether the request may run twice, unless the worker announces a change
      * @param onStatus runs before the client gets anything
      * @throws UncheckedIOException if the client does not take the response
      */
-    void relay(Request request, boolean isRead, HttpResponseStream out, IntConsumer onStatus) {
+    void relay(Request request, boolean isRepeatable, HttpResponseStream out, IntConsumer onStatus) {
         WorkerCall call = newCall(request);
         var _ = run(request, call, task -> socket -> {
             if (request.body.rest() != null) {
                 call.forbidRepeat();
             }
             send(request, task, false, socket);
-            if (!isRead) {
+            if (!isRepeatable) {
                 call.forbidRepeat();
             }
             ResponsePart part;
@@ -93,19 +87,20 @@ public final class WorkerRequests {
                 frame.enableAliasing(true);
                 part = ResponsePart.parseFrom(frame);
                 call.forbidRepeat();
+                part.getDenialsList().forEach(request.access.denials());
+                part.getTargetsList().forEach(request.access.targets());
                 if (!part.getAnnouncesChange()) {
-                    relay(part, request.access, out, onStatus);
+                    relay(part, out, onStatus);
                 }
             } while (!part.getIsLast());
             return part;
         });
     }
 
-    private void relay(ResponsePart part, Access access, HttpResponseStream out, IntConsumer onStatus) {
-        isMemoryShort = part.getIsMemoryShort();
+    private static void relay(ResponsePart part, HttpResponseStream out, IntConsumer onStatus) {
+
         if (part.getStatus() != 0) {
-            part.getDenialsList().forEach(access.denials());
-            part.getTargetsList().forEach(access.targets());
+
             part.getHeadersMap().forEach(out::header);
             out.status(part.getStatus());
             onStatus.accept(part.getStatus());

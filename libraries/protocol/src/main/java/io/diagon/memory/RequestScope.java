@@ -45,6 +45,11 @@ public class RequestScope {
     /** Precedes a change of documents, of a scroll or of the cluster. The request cannot start again afterwards. */
     public void beforeChange() {}
 
+    /** Precedes a write of documents. As in OpenSearch, the request then goes on without its client. */
+    public void beforeWrite() {
+        beforeChange();
+    }
+
     /** The request has reserved so much more heap. Throws like {@link #requireWorker} and {@link #checkCancelled}. */
     public void onReserve(long bytes) {
         checkCancelled();

@@ -38,6 +38,9 @@ public final class Supervisor implements AutoCloseable {
 
     private static final int MAX_CHECKS_OF_START = 180;
     private static final int MAX_ATTEMPTS = 3;
+    private static final long MEMORY_CHECK_MILLIS = 50;
+    /** The rest is for the kernel, mapped code, and the growth between two checks. */
+    private static final double MAX_MEMORY_SHARE = 0.9;
     /** Each call has a thread in the worker. */
     private static final int MAX_CALLS = 640;
 
@@ -163,6 +166,29 @@ public final class Supervisor implements AutoCloseable {
             LOG.debug("a worker does not answer [{}]", name, failure);
             return Optional.empty();
         }
+    }
+
+    /**
+     * Ends a worker when the node and its workers have nearly this much memory, because the kernel would end the whole
+     * container. No heap bounds their network buffers, classes and stacks.
+     */
+    public void limitMemory(long totalBytes) {
+        var _ = timer.scheduleWithFixedDelay(
+                () -> {
+                    List<WorkerProcess> running = workers();
+                    long own =
+                            WorkerProcess.anonymousBytes(ProcessHandle.current().pid());
+                    long ofWorkers = running.stream()
+                            .mapToLong(worker -> WorkerProcess.anonymousBytes(worker.pid()))
+                            .sum();
+                    if (!running.isEmpty() && own + ofWorkers > MAX_MEMORY_SHARE * totalBytes) {
+                        LOG.warn("the node and its workers exhaust their memory [{} + {} bytes]", own, ofWorkers);
+                        running.getLast().endForMemory(); // the quarantine goes first
+                    }
+                },
+                0,
+                MEMORY_CHECK_MILLIS,
+                TimeUnit.MILLISECONDS);
     }
 
     /** The workers that take calls now. */

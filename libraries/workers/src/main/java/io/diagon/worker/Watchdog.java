@@ -24,6 +24,9 @@ import org.slf4j.LoggerFactory;
  * task goes on, or if the heap is exhausted. Thread-safe.
  */
 final class Watchdog {
+    /** Instead of the id of a call: the container has no memory left. */
+    static final long ALL_CALLS = 0;
+
     private static final Logger LOG = LoggerFactory.getLogger(Watchdog.class);
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long IDLE_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -91,6 +94,9 @@ final class Watchdog {
     }
 
     void cancel(long id, CancelReason reason) {
+        if (id == ALL_CALLS) {
+            haltForMemory();
+        }
         cancellations.put(id, reason);
         WorkerTask task = tasks.get(id);
         if (task != null) {
@@ -160,11 +166,11 @@ final class Watchdog {
     /** The largest task of the owner who has allocated most, so many small requests do not hide an owner. */
     private @Nullable WorkerTask largestAllocator() {
         Map<Long, Long> ofOwners = new HashMap<>();
-        tasks.values().forEach(task -> ofOwners.merge(task.ownerKey(), task.allocatedBytes(), Long::sum));
+        tasks.values().forEach(task -> ofOwners.merge(task.ownerKey(), task.bytesOfBatch(), Long::sum));
         ToLongFunction<WorkerTask> ofOwner = task -> ofOwners.getOrDefault(task.ownerKey(), 0L);
         return tasks.values().stream()
                 .filter(task -> ofOwner.applyAsLong(task) > BLAME_SHARE * heapBytes)
-                .max(Comparator.comparingLong(ofOwner).thenComparingLong(WorkerTask::allocatedBytes))
+                .max(Comparator.comparingLong(ofOwner).thenComparingLong(WorkerTask::bytesOfBatch))
                 .orElse(null);
     }
 
@@ -173,7 +179,7 @@ final class Watchdog {
      * have struck any thread.
      */
     void onOutOfMemory(WorkerTask task) {
-        if (suspect == null && task.allocatedBytes() > BLAME_SHARE * heapBytes) {
+        if (suspect == null && task.bytesOfBatch() > BLAME_SHARE * heapBytes) {
             suspect = task;
         }
         if (survivedShare() > CANCEL_SHARE) {
@@ -188,7 +194,7 @@ final class Watchdog {
     private synchronized void halt(@Nullable WorkerTask blamed, CancelReason reason) {
         try {
             if (blamed != null) {
-                status.blame(blamed.header().getId(), blamed.ownerKey(), reason);
+                status.blame(blamed.header().getId(), blamed.ownerKey(), blamed.forSender(reason));
             }
             LOG.warn(
                     "the worker ends [{}], and blames [{}]",

@@ -105,6 +105,7 @@ public final class Worker {
             if (cause instanceof UncheckedIOException lost) {
                 throw lost.getCause();
             }
+            var _ = Thread.interrupted(); // would close the socket
             socket.fail(new SearchException(GrpcFailures.toFailure(cause)));
             return false;
         }

@@ -1,10 +1,13 @@
 package io.diagon.worker;
 
+import com.google.common.base.CharMatcher;
 import com.google.common.util.concurrent.Uninterruptibles;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.BlockingDeque;
@@ -14,6 +17,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,6 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class WorkerProcess {
     private static final Logger LOG = LoggerFactory.getLogger(WorkerProcess.class);
     private static final int MAX_IDLE_SOCKETS = 16;
+    private static final long BLAME_MILLIS = 250;
     private static final Duration START_POLL = Duration.ofMillis(10);
     /** A process closes its sockets before it has returned its memory. */
     private static final Duration EXIT_TIME = Duration.ofSeconds(5);
@@ -143,6 +148,28 @@ public final class WorkerProcess {
                 // The call has ended with its worker.
             }
         });
+    }
+
+    /** Gives the worker a moment to blame a call, and kills it then. Blocks. */
+    void endForMemory() {
+        cancel(Watchdog.ALL_CALLS, CancelReason.MEMORY);
+        var _ = process.onExit()
+                .completeOnTimeout(process, BLAME_MILLIS, TimeUnit.MILLISECONDS)
+                .join();
+        process.toHandle().destroyForcibly();
+        awaitExit();
+    }
+
+    /** The resident memory of a process without its mapped files; 0 if it has ended. */
+    static long anonymousBytes(long pid) {
+        try (Stream<String> lines = Files.lines(Path.of("/proc/" + pid + "/status"))) {
+            return lines.filter(line -> line.startsWith("RssAnon:"))
+                    .mapToLong(
+                            line -> Long.parseLong(CharMatcher.inRange('0', '9').retainFrom(line)) << 10)
+                    .sum();
+        } catch (IOException | UncheckedIOException ended) {
+            return 0;
+        }
     }
 
     /** After a socket has failed: whether the end of the process is the cause. */

@@ -35,6 +35,7 @@ public final class WorkerTask extends RequestScope {
     private volatile long deadlineNanos;
     private volatile boolean isDetached;
     private volatile LongConsumer onCpu = _ -> {};
+    private volatile boolean hasWritten;
     private volatile Runnable beforeChange = () -> {};
     private volatile @Nullable CancelReason reason;
     private long cancelNanos;
@@ -42,6 +43,8 @@ public final class WorkerTask extends RequestScope {
     private long cpuNanos;
     private long maxCpuNanos = Long.MAX_VALUE;
     private long allocatedBytes;
+    private long bytesOfEarlierBatches;
+    private boolean isInterrupted;
 
     /** The counters of one thread at the last reading. */
     private final class Usage {
@@ -121,13 +124,27 @@ public final class WorkerTask extends RequestScope {
         onCpu = listener;
     }
 
+    @Override
+    public void beforeWrite() {
+        isDetached = true;
+        checkCancelled();
+        hasWritten = true;
+        beforeChange();
+    }
+
+    /** The reason as the sender must get it. */
+    CancelReason forSender(CancelReason why) {
+        return hasWritten && why == CancelReason.MEMORY ? CancelReason.MEMORY_AFTER_WRITE : why;
+    }
+
     /** Sets the action of {@link #beforeChange}. */
     public void onChange(Runnable action) {
         beforeChange = action;
     }
 
     @Override
-    public void renewDeadline() {
+    public synchronized void renewDeadline() {
+        bytesOfEarlierBatches = allocatedBytes;
         deadlineNanos = System.nanoTime() + header.getLimitNanos();
     }
 
@@ -156,7 +173,7 @@ public final class WorkerTask extends RequestScope {
         if (reason == null && !(isDetached && why == CancelReason.DISCONNECT)) {
             cancelNanos = System.nanoTime();
             cpuNanosAtCancel = cpuNanos;
-            reason = why;
+            reason = forSender(why);
             cancelled.complete(why);
         }
     }
@@ -183,7 +200,7 @@ public final class WorkerTask extends RequestScope {
             }
             if (cause instanceof OutOfMemoryError) {
                 watchdog.onOutOfMemory(this);
-                return CancelReason.MEMORY.toException();
+                return forSender(CancelReason.MEMORY).toException();
             }
         }
         CancelReason why = reason;
@@ -208,8 +225,17 @@ public final class WorkerTask extends RequestScope {
         return threads.stream().anyMatch(usage -> CpuScheduler.isPaused(usage.thread));
     }
 
+    /** Acts once, so that the task can still report its end. */
     synchronized void interrupt() {
-        threads.forEach(usage -> usage.thread.interrupt());
+        if (!isInterrupted) {
+            isInterrupted = true;
+            threads.forEach(usage -> usage.thread.interrupt());
+        }
+    }
+
+    /** The bytes that decide the blame. Those of earlier batches are garbage. */
+    synchronized long bytesOfBatch() {
+        return allocatedBytes - bytesOfEarlierBatches;
     }
 
     /** Of all its threads, at the last reading. */

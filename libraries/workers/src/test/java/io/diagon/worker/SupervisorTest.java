@@ -11,6 +11,7 @@ import io.diagon.memory.CurrentUser;
 import io.diagon.memory.Ledger;
 import io.diagon.testing.Poll;
 import java.io.IOException;
+import java.lang.foreign.Arena;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -48,6 +49,10 @@ class SupervisorTest {
                 switch (work) {
                     case "array" -> KEPT.add(new byte[Integer.MAX_VALUE - 8]);
                     case "leak" -> KEPT.add(new byte[1000]);
+                    case "native" -> {
+                        Arena.global().allocate(1 << 30);
+                        run("wait", task);
+                    }
                     case "recursion" -> run(work, task);
                     case "polite loop" -> task.checkCancelled();
                     case "ignored cancel" -> {
@@ -138,6 +143,18 @@ class SupervisorTest {
                 .hasMessageContaining("closed the connection");
         assertThat(results.getFirst().join()).isEqualTo(pidOf("reader"));
         assertThatThrownBy(results.getLast()::join).hasMessageContaining("the worker has ended");
+    }
+
+    @Test
+    void memoryOutsideTheHeapEndsTheWorkerBeforeTheContainer() {
+        long pid = pidOf("sender");
+        supervisor.limitMemory(
+                2 * WorkerProcess.anonymousBytes(ProcessHandle.current().pid()) + (128 << 20));
+        WorkerCall call = callOf("sender", LONG);
+        call.forbidRepeat();
+
+        assertThatThrownBy(() -> run(call, () -> "native", () -> {})).hasMessageContaining("the worker has ended");
+        assertThat(pidOf("other")).isNotEqualTo(pid);
     }
 
     @Test

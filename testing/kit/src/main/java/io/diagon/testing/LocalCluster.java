@@ -144,7 +144,7 @@ public final class LocalCluster implements AutoCloseable {
                                 + " -Ddiagon.native-memory.process-limit-bytes=" + (921 << 20) + ASSERTIONS + ' '
                                 + jvmOptions,
                         "DIAGON_COORDINATOR_OPTS",
-                        "-Xmx256m" + ASSERTIONS + ' ' + jvmOptions),
+                        "-Xmx256m -Ddiagon.worker.total-memory=1536MB" + ASSERTIONS + ' ' + jvmOptions),
                 List.of("--secure", "--data-nodes", "1"));
     }
 
@@ -314,17 +314,38 @@ public final class LocalCluster implements AutoCloseable {
     }
 
     /**
-     * The resident memory of each running node without its mapped files, in MiB. A container is killed when this
-     * exceeds its limit.
+     * The resident memory of each running node and its workers without mapped files, in MiB. A container is killed
+     * when this exceeds its limit.
      */
     public Map<String, Long> anonymousMemory() {
         Map<String, Long> mebibytes = new TreeMap<>();
         processes()
-                .forEach((name, pid) -> Repository.read(Path.of("/proc/" + pid + "/status"))
-                        .lines()
-                        .filter(line -> line.startsWith("RssAnon:"))
-                        .forEach(line -> mebibytes.put(name, Long.parseLong(line.replaceAll("\\D", "")) >> 10)));
+                .keySet()
+                .forEach(name -> mebibytes.put(
+                        name,
+                        anonymousMebibytes(pid(name))
+                                + workers(name).stream()
+                                        .mapToLong(worker -> anonymousMebibytes(worker.pid()))
+                                        .sum()));
         return mebibytes;
+    }
+
+    private static long anonymousMebibytes(long pid) {
+        try {
+            return Files.readAllLines(Path.of("/proc/" + pid + "/status")).stream()
+                    .filter(line -> line.startsWith("RssAnon:"))
+                    .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")) >> 10)
+                    .sum();
+        } catch (IOException ended) {
+            return 0;
+        }
+    }
+
+    /** The child processes of a running node. */
+    public List<ProcessHandle> workers(String name) {
+        return ProcessHandle.of(pid(name)).stream()
+                .flatMap(ProcessHandle::descendants)
+                .toList();
     }
 
     public boolean isRunning(String name) {

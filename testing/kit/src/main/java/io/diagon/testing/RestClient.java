@@ -74,32 +74,38 @@ public final class RestClient {
 
     /** @param headers alternating names and values */
     public Response send(String method, String path, String body, String... headers) {
-        return send(method, path, body, HttpResponse.BodyHandlers.ofString(), headers);
+        return send(method, path, body.getBytes(StandardCharsets.UTF_8), HttpResponse.BodyHandlers.ofString(), headers);
     }
 
     /** Reads the whole response, but keeps its text only if the status is 500. */
     public Response sendAndDiscard(String method, String path, String body) {
+        return sendAndDiscard(method, path, body.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /** The same for a body of any format. */
+    public Response sendAndDiscard(String method, String path, byte[] body, String... headers) {
         return send(
                 method,
                 path,
                 body,
                 response -> response.statusCode() == 500
                         ? HttpResponse.BodySubscribers.ofString(StandardCharsets.UTF_8)
-                        : HttpResponse.BodySubscribers.replacing(""));
+                        : HttpResponse.BodySubscribers.replacing(""),
+                headers);
     }
 
     private Response send(
-            String method, String path, String body, HttpResponse.BodyHandler<String> reader, String... headers) {
+            String method, String path, byte[] body, HttpResponse.BodyHandler<String> reader, String... headers) {
         String type = path.contains("_bulk") || path.contains("_msearch") ? "application/x-ndjson" : "application/json";
         HttpRequest.Builder request = HttpRequest.newBuilder(URI.create(base + path))
                 .timeout(timeout)
                 .header("Content-Type", type)
-                .method(method, HttpRequest.BodyPublishers.ofString(body));
+                .method(method, HttpRequest.BodyPublishers.ofByteArray(body));
         if (login != null) {
             request.header("Authorization", login.header());
         }
         for (int at = 0; at < headers.length; at += 2) {
-            request.header(headers[at], headers[at + 1]);
+            request.setHeader(headers[at], headers[at + 1]);
         }
         try {
             HttpResponse<String> response = http.send(request.build(), reader);

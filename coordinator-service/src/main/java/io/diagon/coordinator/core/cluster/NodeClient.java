@@ -198,7 +198,7 @@ public final class NodeClient {
      */
     public PendingResult<Map<Node, Outcome<NodeBulkResponse>>> bulk(
             Map<Node, NodeBulkRequest> requests, Duration answerTime) {
-        RequestScope.current().beforeChange();
+        RequestScope.current().beforeWrite();
         var method = ShardWriteServiceGrpc.getBulkMethod();
         return startAll(
                 requests,

@@ -27,6 +27,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
@@ -53,8 +54,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 class LargeRequestsTest {
     private static final int REQUESTS = Integer.getInteger("large.requests", 20_000);
     private static final long REQUESTS_PER_SEED = 1_000_000;
-    private static final int CLIENTS = 4;
-    private static final int MEBIBYTES = 1024;
+    private static final int CLIENTS = Integer.getInteger("large.clients", 64);
+    private static final int MEBIBYTES = 1536;
+    /** The texts of a body take several times its bytes in the heap of this test. */
+    private static final Semaphore TEXT_BYTES = new Semaphore(48 << 20);
+
     private static final Queue<String> RUNNING = new ConcurrentLinkedQueue<>();
     private static final String PASSWORD = "a password for tests";
     private static final String API = "/_plugins/_security/api/";
@@ -168,6 +172,10 @@ class LargeRequestsTest {
                 System.out.println("the other user got " + small);
                 failures.add("the other user got " + small);
             }
+            RestClient.Response write = other.send("PUT", "/small/_doc/" + millis.size() % 1000, "{\"body\": \"w1\"}");
+            if (write.status() >= 300) {
+                failures.add("a write of the other user got " + write);
+            }
             Thread.sleep(50);
         }
         Collections.sort(millis);
@@ -204,18 +212,28 @@ class LargeRequestsTest {
         if (body.isEmpty()) {
             String longer = URLEncoder.encode(new Enlarger(random, Math.min(bytes, 1000)).text("books"), UTF_8);
             path = path.replaceFirst("books", longer.replace("+", "%20"));
-        } else if (body.contains("«")) {
-            body = enlarger.query(body);
-        } else {
-            body = body.endsWith("\n") ? enlarger.lines(body) : enlarger.json(body);
+        }
+        EncodedBody encoded;
+        TEXT_BYTES.acquireUninterruptibly(bytes);
+        try {
+            if (body.contains("«")) {
+                body = enlarger.query(body);
+            } else if (!body.isEmpty()) {
+                body = body.endsWith("\n") ? enlarger.lines(body) : enlarger.json(body);
+            }
+            encoded = EncodedBody.of(body, random);
+            body = encoded.format() + ' ' + shorten(body);
+        } finally {
+            TEXT_BYTES.release(bytes);
         }
         boolean reads =
                 path.matches(".*(search|count|get|explain|validate|analyze|termvectors).*") && random.nextBoolean();
-        String shown = "request " + number + ": " + parts[0] + ' ' + shorten(path) + ' ' + shorten(body);
+        String shown = "request " + number + ": " + parts[0] + ' ' + shorten(path) + ' ' + body;
         long start = System.nanoTime();
         RUNNING.add(shown);
         try {
-            RestClient.Response response = (reads ? reader : writer).sendAndDiscard(parts[0], path, body);
+            RestClient.Response response =
+                    (reads ? reader : writer).sendAndDiscard(parts[0], path, encoded.bytes(), encoded.headers());
             if (response.status() == 500) {
                 System.out.println(shown + " got " + shorten(response.text()));
                 failures.add("request " + number + " got status 500");
@@ -226,7 +244,7 @@ class LargeRequestsTest {
             return 0;
         } finally {
             RUNNING.remove(shown);
-            if (System.nanoTime() - start > TimeUnit.SECONDS.toNanos(2)) {
+            if (System.nanoTime() - start > TimeUnit.SECONDS.toNanos(CLIENTS / 2)) {
                 System.out.println((System.nanoTime() - start) / 1_000_000_000 + " s for " + shown);
             }
         }

@@ -1,0 +1,94 @@
+package io.diagon.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.diagon.testing.Poll;
+import io.diagon.testing.Repository;
+import io.diagon.worker.Supervisor;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+
+/** A client cannot tell which process of a coordinator answers. */
+class WorkerRequestsTest extends SecureClusterTest {
+    private static final Supervisor WORKERS = cluster.coordinator().getBean(Supervisor.class);
+    private static final String TEXT = "x".repeat(100_000);
+
+    @BeforeAll
+    static void fill() {
+        ADMIN.ok("PUT", "/pages", "{\"settings\": {\"number_of_replicas\": 0}, \"mappings\": {\"dynamic\": false}}");
+        ADMIN.ok("POST", "/pages/_bulk?refresh", bulk(30));
+    }
+
+    private static String bulk(int documents) {
+        return ("{\"index\": {}}\n{\"a\": \"" + TEXT + "\"}\n").repeat(documents);
+    }
+
+    @Test
+    void onlyASearchWithLargeResponsesNeedsTheWorker() {
+        WORKERS.workers().forEach(worker -> ProcessHandle.of(worker.pid()).ifPresent(ProcessHandle::destroyForcibly));
+        Poll.until("the worker has ended", () -> WORKERS.workers().isEmpty());
+
+        ADMIN.ok("POST", "/small/_bulk?refresh", bulk(2));
+        ADMIN.ok("PUT", "/small/_settings", "{\"number_of_replicas\": 0}");
+        ADMIN.ok("GET", "/_cat/indices?format=json", "");
+        ADMIN.ok("GET", "/_nodes/stats", "");
+        assertThat(ADMIN.ok("GET", "/pages/_search?size=2", "").at("/hits/hits"))
+                .hasSize(2);
+        assertThat(WORKERS.workers()).isEmpty();
+
+        assertThat(ADMIN.ok("POST", "/pages/_msearch", "{}\n{\"size\": 30}\n".repeat(5))
+                        .findValuesAsString("a"))
+                .hasSize(150)
+                .containsOnly(TEXT);
+        assertThat(WORKERS.workers()).hasSize(1);
+    }
+
+    @Test
+    void aBulkThatMovesToTheWorkerWritesEachDocumentOnce() {
+        ADMIN.ok("PUT", "/_ingest/pipeline/mark", "{\"processors\": [{\"set\": {\"field\": \"b\", \"value\": 1}}]}");
+        String first = "{\"index\": {}}\n{}\n";
+        ADMIN.ok("POST", "/once/_bulk", first + "{\"index\": {\"pipeline\": \"mark\"}}\n{}\n");
+        ADMIN.ok("POST", "/once/_bulk?refresh", first + """
+            {"update": {"_id": "1", "_source": true}}
+            {"doc": {"b": 1}, "doc_as_upsert": true}
+            """);
+
+        assertThat(ADMIN.ok("GET", "/once/_count", "").path("count").asInt()).isEqualTo(4);
+        assertThat(ADMIN.ok("GET", "/once/_count?q=b:1", "").path("count").asInt())
+                .isEqualTo(2);
+    }
+
+    @Test
+    void theWorkerSeesAChangedRoleAtOnce() {
+        String role =
+                "{\"cluster_permissions\": [\"indices:*\"], \"index_permissions\": [{\"index_patterns\": [\"%s\"], "
+                        + "\"allowed_actions\": [\"read\"]}]}";
+        Client reader = user("reader", role.formatted("pages"));
+        for (int round = 0; round < 6; round++) {
+            ADMIN.ok("PUT", API + "roles/reader", role.formatted(round % 2 == 0 ? "none" : "pages"));
+
+            assertThat(reader.send("GET", "/pag*/_count?format=yaml", "").body())
+                    .contains("count: " + round % 2 * 30);
+        }
+    }
+
+    @Test
+    void theAuditLogHasTheRefusalsOfTheWorker() {
+        Client writer = user("writer", "{\"cluster_permissions\": [\"indices:data/write/bulk\"]}");
+
+        writer.ok("POST", "/_bulk", bulk(11).replace("{}", "{\"_index\": \"forbidden-in-bulk\"}"));
+
+        Poll.until(
+                "the refusal is logged",
+                () -> Repository.read(directory.resolve("audit.json")).contains("forbidden-in-bulk"));
+    }
+
+    @Test
+    void aConnectionServesTheNextRequestAfterALargeBodyWasRefused() {
+        Client nobody = user("nobody", "{}");
+
+        assertThat(nobody.status("POST", "/_bulk", bulk(30))).isEqualTo(403);
+        assertThat(nobody.status("PUT", API + "account", bulk(30))).isEqualTo(413);
+        assertThat(nobody.status("GET", API + "account", "")).isEqualTo(200);
+    }
+}
