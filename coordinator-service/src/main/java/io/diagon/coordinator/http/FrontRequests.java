@@ -18,7 +18,6 @@ import io.diagon.worker.WorkerTask;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.DefaultHttpRequest;
-import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpObject;
@@ -34,7 +33,6 @@ import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
 /** The worker answers the requests that {@link WorkerRequests} passes to it. Thread-safe. */
@@ -122,7 +120,6 @@ final class FrontRequests implements Worker.Handler {
         private final ResponsePart.Builder next = ResponsePart.newBuilder();
         private boolean hasSent;
         private CompletableFuture<?> sending = CompletableFuture.allOf();
-        
 
         Response(FrameSocket socket, RestSecurity.Login login) {
             this.socket = socket;
@@ -140,10 +137,12 @@ final class FrontRequests implements Worker.Handler {
 
         /** The request has released its memory by now, and the front limits the wait for its client. */
         ByteString lastFrame() {
-sending.join();
-if (!next.getIsLast()) { throw new SearchException(ErrorCode.TASK_CANCELLED, "the response is incomplete"); }
-var _ = Thread.interrupted(); // would close the socket
-return next.build().toByteString();
+            sending.join();
+            if (!next.getIsLast()) {
+                throw new SearchException(ErrorCode.TASK_CANCELLED, "the response is incomplete");
+            }
+            var _ = Thread.interrupted(); // would close the socket
+            return next.build().toByteString();
         }
 
         private void send(ResponsePart part) {
@@ -172,13 +171,16 @@ return next.build().toByteString();
                 return sent.setSuccess(true);
             }
             next.setContent(UnsafeByteOperations.unsafeWrap(content.content().nioBuffer()));
-hasSent = true;
-if (next.getIsLast()) { return sent.setSuccess(true); }
-ResponsePart message = next.build();
-next.clear();
-            sending = sending.thenRunAsync(() -> send(message), Thread::startVirtualThread).whenComplete((_, lost) -> {
-                var _ = lost == null ? sent.setSuccess(true) : sent.setFailure(lost);
-            });
+            hasSent = true;
+            if (next.getIsLast()) {
+                return sent.setSuccess(true);
+            }
+            ResponsePart message = next.build();
+            next.clear();
+            sending = sending.thenRunAsync(() -> send(message), Thread::startVirtualThread)
+                    .whenComplete((_, lost) -> {
+                        var _ = lost == null ? sent.setSuccess(true) : sent.setFailure(lost);
+                    });
             return sent;
         }
 
