@@ -163,7 +163,9 @@ final class RestDispatcher {
                 }
                 Access access = login.authorize(route.action(), parameters.getOrDefault("index", ""));
                 route.requests().increment();
-                trace = tracing.begin(() -> method + " " + route.path(), request.headers()::get);
+                trace = loop == null
+                        ? tracing.beginInWorker(request.headers()::get)
+                        : tracing.begin(() -> method + " " + route.path(), request.headers()::get);
                 parameters.computeIfPresent("index", (_, indices) -> access.inTenant(indices));
                 BodyDecoder decoder = BodyDecoder.of(request, query, body, route.otherContentType());
                 if (login.isGuest() && decoder.isNeeded()) {

@@ -32,9 +32,18 @@ public final class Tracing implements AutoCloseable {
      * @param headers returns the value of a header
      */
     public Trace begin(Supplier<String> name, Function<String, @Nullable String> headers) {
+        return begin(name, headers, true);
+    }
+
+    /** Continues in a worker the trace that its node has sampled and put into the headers. */
+    public Trace beginInWorker(Function<String, @Nullable String> headers) {
+        return begin(() -> "worker", headers, headers.apply("traceparent") != null);
+    }
+
+    private Trace begin(Supplier<String> name, Function<String, @Nullable String> headers, boolean maySample) {
         String given = Objects.requireNonNullElse(headers.apply(OPAQUE_ID), "");
         String id = given.substring(0, Math.min(given.length(), MAX_ID_LENGTH));
-        Span span = stopExport == null
+        Span span = stopExport == null || !maySample
                 ? null
                 : propagator
                         .extract(headers, (_, header) -> headers.apply(header))

@@ -6,7 +6,6 @@ import io.diagon.dsl.json.Json;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.DeserializationContext;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueDeserializer;
 import tools.jackson.databind.ValueSerializer;
@@ -15,7 +14,7 @@ import tools.jackson.databind.module.SimpleModule;
 
 /** The format of the messages of {@link NodeProcesses}: records, collections and {@link Json}. */
 final class MessageJson {
-    static final JsonMapper MAPPER = JsonMapper.builder()
+    private static final JsonMapper MAPPER = JsonMapper.builder()
             .addModule(new SimpleModule()
                     .addSerializer(Json.class, new ValueSerializer<>() {
                         @Override
@@ -37,8 +36,8 @@ final class MessageJson {
         return UnsafeByteOperations.unsafeWrap(MAPPER.writeValueAsBytes(value));
     }
 
-    static <T> T add(JsonNode older, T newer, Class<T> type) {
-        return read(write(Sums.add(older, read(write(newer), JsonNode.class))), type);
+    static <T> T add(Object older, T newer, Class<T> type) {
+        return read(write(Sums.add(read(write(older), Json.class), read(write(newer), Json.class))), type);
     }
 
     static <T> T read(ByteString json, Class<T> type) {

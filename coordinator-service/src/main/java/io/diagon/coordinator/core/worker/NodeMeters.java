@@ -84,10 +84,7 @@ public final class NodeMeters extends PrometheusRegistry {
         own.stream()
                 .filter(family -> !others.containsKey(family.getMetadata().getName()))
                 .forEach(all::metricSnapshot);
-        MessageJson.add(
-                        MessageJson.MAPPER.valueToTree(new Families(others)),
-                        read(own, others::containsKey),
-                        Families.class)
+        MessageJson.add(new Families(others), read(own, others::containsKey), Families.class)
                 .byName
                 .forEach((name, family) -> all.metricSnapshot(snapshot(name, family)));
         return all.build();

@@ -4,6 +4,7 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
+import io.diagon.dsl.json.Json;
 import io.diagon.protocol.worker.ForwardedRequest;
 import io.diagon.protocol.worker.ProcessMessage;
 import io.diagon.worker.Supervisor;
@@ -26,8 +27,6 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.MissingNode;
 
 /**
  * Lets the front and the workers of a coordinator look like one node. All of them create the same beans, so a bean
@@ -119,20 +118,20 @@ public final class NodeProcesses implements AutoCloseable {
     private final class OfWorkers {
         private final String name;
         private final Predicate<List<String>> outlivesWorker;
-        private final Map<WorkerProcess, JsonNode> last = new LinkedHashMap<>();
-        private JsonNode ofEnded = MissingNode.getInstance();
+        private final Map<WorkerProcess, Json> last = new LinkedHashMap<>();
+        private Json ofEnded = Json.EMPTY_OBJECT;
 
         OfWorkers(String name, Predicate<List<String>> outlivesWorker) {
             this.name = name;
             this.outlivesWorker = outlivesWorker;
         }
 
-        synchronized JsonNode read() {
+        synchronized Json read() {
             List<WorkerProcess> asked = workers().stream()
                     .filter(worker -> late.getIfPresent(worker) == null)
                     .toList();
             long start = System.nanoTime();
-            Map<WorkerProcess, JsonNode> answers = ask(asked, name, true, JsonNode.class, ANSWER_TIME);
+            Map<WorkerProcess, Json> answers = ask(asked, name, true, Json.class, ANSWER_TIME);
             if (System.nanoTime() - start >= ANSWER_TIME.toNanos()) {
                 asked.stream().filter(worker -> !answers.containsKey(worker)).forEach(worker -> late.put(worker, true));
             }

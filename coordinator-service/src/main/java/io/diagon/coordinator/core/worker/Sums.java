@@ -1,73 +1,70 @@
 package io.diagon.coordinator.core.worker;
 
+import com.google.common.collect.Streams;
+import io.diagon.dsl.json.Json;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ArrayNode;
-import tools.jackson.databind.node.JsonNodeFactory;
-import tools.jackson.databind.node.ObjectNode;
 
-/** Adds statistics as trees of JSON. No method changes its arguments. */
+/** Adds statistics as trees of JSON. */
 final class Sums {
-    private static final JsonNodeFactory NODES = JsonNodeFactory.instance;
-
     private Sums() {}
 
     /** Adds the numbers with the same path. Of texts, and of lists with different entries, the newer one counts. */
-    static JsonNode add(JsonNode older, JsonNode newer) {
-        if (older.isNumber() && newer.isNumber()) {
-            return older.isIntegralNumber() && newer.isIntegralNumber()
-                    ? NODES.numberNode(older.asLong() + newer.asLong())
-                    : NODES.numberNode(older.asDouble() + newer.asDouble());
+    static Json add(Json older, Json newer) {
+        if (older.kind() == Json.Kind.INTEGER && newer.kind() == Json.Kind.INTEGER) {
+            return Json.of(older.asLong() + newer.asLong());
         }
-        if (older instanceof ObjectNode members && newer.isObject()) {
-            ObjectNode sum = NODES.objectNode().setAll(members);
-            newer.forEachEntry((name, value) -> sum.set(
-                    name,
-                    name.equals(NodeProcesses.HIGHEST) && value.isNumber()
-                            ? NODES.numberNode(Math.max(older.path(name).asDouble(0), value.asDouble()))
-                            : add(older.path(name), value)));
-            return sum;
+        if (older.isNumber() && newer.isNumber()) {
+            return Json.scalar(Json.Kind.DECIMAL, Double.toString(older.asDouble() + newer.asDouble()));
+        }
+        if (older.isObject() && newer.isObject()) {
+            Map<String, Json> sum = new LinkedHashMap<>(older.members());
+            newer.members()
+                    .forEach((name, value) -> sum.merge(
+                            name,
+                            value,
+                            name.equals(NodeProcesses.HIGHEST) && value.isNumber() ? Sums::max : Sums::add));
+            return Json.object(sum);
         }
         if (older.isArray() && newer.isArray() && namesOfEntries(older).equals(namesOfEntries(newer))) {
-            ArrayNode sum = NODES.arrayNode();
-            for (int i = 0; i < newer.size(); i++) {
-                sum.add(add(older.get(i), newer.get(i)));
-            }
-            return sum;
+            return Json.array(Streams.zip(older.elements().stream(), newer.elements().stream(), Sums::add)
+                    .toList());
         }
-        return newer.isMissingNode() ? older : newer;
+        return newer;
     }
 
-    private static List<Set<String>> namesOfEntries(JsonNode list) {
-        return list.valueStream()
-                .map(entry -> Set.copyOf(entry.propertyNames()))
-                .toList();
+    private static Json max(Json one, Json other) {
+        return one.asDouble() > other.asDouble() ? one : other;
+    }
+
+    private static List<Set<String>> namesOfEntries(Json list) {
+        return list.elements().stream().map(entry -> entry.members().keySet()).toList();
     }
 
     /** Sets the other numbers to 0, and removes the other objects. A path has only the names of members. */
-    static JsonNode retain(JsonNode tree, List<String> path, Predicate<List<String>> isKept) {
+    static Json retain(Json tree, List<String> path, Predicate<List<String>> isKept) {
         if (tree.isArray()) {
-            return NODES.arrayNode()
-                    .addAll(tree.valueStream()
-                            .map(entry -> retain(entry, path, isKept))
-                            .toList());
+            return Json.array(tree.elements().stream()
+                    .map(entry -> retain(entry, path, isKept))
+                    .toList());
         }
         if (!tree.isObject()) {
             return tree;
         }
-        ObjectNode kept = NODES.objectNode();
-        tree.forEachEntry((name, value) -> {
+        Map<String, Json> kept = new LinkedHashMap<>();
+        tree.members().forEach((name, value) -> {
             List<String> below = new ArrayList<>(path);
             below.add(name);
             if (isKept.test(below)) {
-                kept.set(name, retain(value, below, isKept));
+                kept.put(name, retain(value, below, isKept));
             } else if (value.isNumber()) {
-                kept.put(name, 0);
+                kept.put(name, Json.of(0));
             }
         });
-        return kept;
+        return Json.object(kept);
     }
 }
