@@ -1,37 +1,43 @@
 package io.diagon.datanode.storage.shard;
 
-import io.diagon.protocol.mapping.IndexMapping;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.common.reflect.Reflection;
 import io.diagon.analysis.TextCaller;
-import java.util.concurrent.CompletableFuture;
-import io.diagon.protocol.common.ShardId;
 import io.diagon.engine.ShardEngine;
-import io.diagon.protocol.cluster.IndexMetadata;
-import org.junit.jupiter.api.Timeout;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import org.junit.jupiter.api.Test;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.common.ShardId;
+import io.diagon.protocol.mapping.IndexMapping;
 import java.time.Duration;
-import static org.assertj.core.api.Assertions.assertThat;
-import com.google.common.reflect.Reflection;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
 class EngineDefinitionTest {
-@Test
-@Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-void noClusterStateWaitsForTheWorker() {
-CompletableFuture<Object> worker = new CompletableFuture<>();
-ShardEngine engine = Reflection.newProxy(ShardEngine.class, (_, _, _) -> {
-if (!TextCaller.mayWait()) { throw new SearchException(ErrorCode.WORKER_THREAD_REQUIRED, ""); }
-return worker.join();
-});
-ShardLifecycle lifecycle = new ShardLifecycle(ShardId.getDefaultInstance(), new RefreshListeners());
-EngineDefinition definition = new EngineDefinition(IndexMetadata.getDefaultInstance(), lifecycle);
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void noClusterStateWaitsForTheWorker() {
+        CompletableFuture<Object> worker = new CompletableFuture<>();
+        ShardEngine engine = Reflection.newProxy(ShardEngine.class, (_, _, _) -> {
+            if (!TextCaller.mayWait()) {
+                throw new SearchException(ErrorCode.WORKER_THREAD_REQUIRED, "");
+            }
+            return worker.join();
+        });
+        ShardLifecycle lifecycle = new ShardLifecycle(ShardId.getDefaultInstance(), new RefreshListeners());
+        EngineDefinition definition = new EngineDefinition(IndexMetadata.getDefaultInstance(), lifecycle);
 
-for (int version = 1; version <= 2; version++) {
-definition.set(IndexMetadata.newBuilder().setMapping(IndexMapping.newBuilder().setVersion(version)).build());
-definition.applySoon(new OpenedShard(engine, null, null, -1));
-}
-assertThat(lifecycle.mappingVersion()).isNegative();
+        for (int version = 1; version <= 2; version++) {
+            definition.set(IndexMetadata.newBuilder()
+                    .setMapping(IndexMapping.newBuilder().setVersion(version))
+                    .build());
+            definition.applySoon(new OpenedShard(engine, null, null, -1));
+        }
+        assertThat(lifecycle.mappingVersion()).isNegative();
 
-worker.complete(null);
-lifecycle.awaitMapping(2, 0, Duration.ofMinutes(1));
-}
+        worker.complete(null);
+        lifecycle.awaitMapping(2, 0, Duration.ofMinutes(1));
+    }
 }

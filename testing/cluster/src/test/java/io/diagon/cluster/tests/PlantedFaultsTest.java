@@ -61,7 +61,7 @@ class PlantedFaultsTest {
 
     @BeforeAll
     static void start(@TempDir Path directory) throws IOException {
-        cluster = LocalCluster.startLikeTheChart(PlantedFaults.install(directory) );
+        cluster = LocalCluster.startLikeTheChart(PlantedFaults.install(directory));
         cluster.rest().put("/_cluster/settings", "{\"persistent\": {\"cluster.request.timeout\": \"30s\"}}");
         other = user("other");
         other.put("/other", GERMAN);
@@ -107,7 +107,7 @@ class PlantedFaultsTest {
         Response harmless = request.apply("harmless");
         assertThat(harmless.status()).as(harmless.text()).isIn(200, 201);
         Response refused = request.apply(PlantedFaults.marker(fault));
-        
+
         assertThat(refused.status()).as(refused.text()).isIn(400, 429);
     }
 
@@ -211,7 +211,6 @@ class PlantedFaultsTest {
                 .mapToObj(_ -> CompletableFuture.supplyAsync(() -> sql(query), Thread::startVirtualThread))
                 .toList();
 
-        
         assertThat(responses).map(response -> response.join().status()).isSubsetOf(200, 400, 429);
     }
 

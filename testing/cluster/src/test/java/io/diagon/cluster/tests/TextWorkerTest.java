@@ -7,6 +7,7 @@ import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,7 +27,8 @@ class TextWorkerTest {
     }
 
     private List<ProcessHandle> workers() {
-        return ProcessHandle.of(cluster.pid(NODE)).stream()
+        return Stream.ofNullable(cluster.processes().get(NODE))
+                .flatMap(pid -> ProcessHandle.of(pid).stream())
                 .flatMap(ProcessHandle::children)
                 .toList();
     }
