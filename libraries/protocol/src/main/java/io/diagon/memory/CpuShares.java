@@ -21,7 +21,7 @@ final class CpuShares<T extends CpuShares.Task> {
     private static final double WINDOW_NANOS = 500e6;
 
     /**
-     * A shorter task never pauses while its group uses less than half of its share. So bursts of others do not delay
+     * A shorter task never pauses while its group asks for less than its share. So bursts of others do not delay
      * it.
      */
     private static final long SHORT_NANOS = 5_000_000;
@@ -55,6 +55,8 @@ final class CpuShares<T extends CpuShares.Task> {
         private final List<T> tasks = new ArrayList<>();
         private volatile double weight = Sender.DEFAULT_CPU;
         private volatile double recentNanos;
+        /** Like the recent CPU time, but with the time that its tasks have waited for a processor. */
+        private double demandNanos;
 
         double load() {
             return recentNanos / weight;
@@ -116,7 +118,13 @@ final class CpuShares<T extends CpuShares.Task> {
 
     void advance(long elapsedNanos) {
         double factor = Math.exp(-elapsedNanos / WINDOW_NANOS);
-        groups.values().forEach(group -> group.update(factor, 0));
+        for (Group group : groups.values()) {
+            group.update(factor, 0);
+            group.demandNanos = group.demandNanos * factor
+                    + (1 - factor)
+                            * WINDOW_NANOS
+                            * group.tasks.stream().filter(task -> task.wantsCpu).count();
+        }
         groups.values().removeIf(group -> group.tasks.isEmpty() && group.recentNanos < FORGOTTEN_NANOS);
         assign();
     }
@@ -134,11 +142,11 @@ final class CpuShares<T extends CpuShares.Task> {
         int free = processors;
         for (Group group : active) {
             boolean isFirst = free == processors; // the kernel shares the processors within it
-            boolean usesLittle = group.load() < processors * WINDOW_NANOS / weights / 2;
+            boolean asksLittle = group.demandNanos < processors * WINDOW_NANOS * group.weight / weights;
             group.tasks.sort(Comparator.comparingLong(task -> task.cpuNanos));
             for (T task : group.tasks) {
                 boolean lacksProcessor = task.wantsCpu && --free < 0;
-                setPaused(task, lacksProcessor && !isFirst && !(usesLittle && task.cpuNanos < SHORT_NANOS));
+                setPaused(task, lacksProcessor && !isFirst && !(asksLittle && task.cpuNanos < SHORT_NANOS));
             }
         }
     }

@@ -72,6 +72,8 @@ public final class FairExecutor implements Executor, AutoCloseable {
         private final Runnable task;
         private final long shape;
         private volatile boolean isLong;
+        /** It has the shape of a long job beside it, so it starts with a low priority. */
+        private boolean isLikelyLong;
 
         Job(Runnable task) {
             this.task = task;
@@ -79,6 +81,9 @@ public final class FairExecutor implements Executor, AutoCloseable {
         }
 
         void run() {
+            if (isLikelyLong) {
+                KernelThread.current().lowerPriority();
+            }
             try {
                 CurrentUser.run(user, scheduling == null ? task : () -> CpuScheduler.run(this, task));
             } catch (RuntimeException | Error failure) {
@@ -156,6 +161,9 @@ public final class FairExecutor implements Executor, AutoCloseable {
         if (next != null) {
             Group group = groupOf(next);
             group.waiting.remove(next);
+            for (Job other : group.running) {
+                next.isLikelyLong |= other.isLong && other.shape == next.shape && next.task instanceof Shaped;
+            }
             group.running.add(next);
             groups.putLast(group.name, group);
             queued.decrementAndGet();
@@ -210,7 +218,7 @@ public final class FairExecutor implements Executor, AutoCloseable {
         while (job != null) {
             job.run();
             var _ = Thread.interrupted(); // the next task is not cancelled
-            if (job.isLong) {
+            if (job.isLong || job.isLikelyLong) {
                 finish(job);
                 startWaiting();
                 return;

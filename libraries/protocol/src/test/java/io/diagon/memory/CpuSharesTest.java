@@ -60,6 +60,14 @@ class CpuSharesTest {
     }
 
     @Test
+    void shortTasksOfABusyGroupPauseAlsoIfOtherProcessesTakeMostCpu() {
+        start("large", 0.75, 2);
+        shares.charge(start("small", 0.25, 4).getFirst(), TICK);
+        shares.advance(100 * TICK);
+        assertThat(start("small", 0.25, 1)).allMatch(task -> task.isPaused);
+    }
+
+    @Test
     void aBurstDoesNotPauseTheShortTasksOfAGroupBelowItsShare() {
         List<CpuShares.Task> earlier = start("steady", 0.5, 1);
         run(10);
