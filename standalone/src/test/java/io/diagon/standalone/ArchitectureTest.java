@@ -2,21 +2,29 @@ package io.diagon.standalone;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.type;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Sets;
+import com.google.common.io.Resources;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaCodeUnit;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.diagon.coordinator.CoordinatorApplication;
 import io.diagon.coordinator.core.search.model.SearchRequest;
 import io.diagon.coordinator.http.RestEndpoint;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Set;
@@ -24,6 +32,8 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 import tools.jackson.databind.JsonNode;
 
@@ -43,6 +53,13 @@ class ArchitectureTest {
             "lifecycle", Set.of("cluster", "snapshot", "tasks"),
             "reindex", Set.of("search", "tasks"),
             "tasks", Set.of("cluster"));
+
+    /** The libraries that any code of a coordinator's front may use. */
+    private static final String[] FOUNDATION = """
+        java.. javax.. com.sun.management.. io.diagon.. com.google.common.. com.google.protobuf.. io.grpc.. io.netty..
+        org.springframework.. org.slf4j.. io.micrometer.. io.prometheus.. io.github.resilience4j..
+        com.github.benmanes.. tools.jackson.core.. tools.jackson.databind..
+        org.pcollections.. reactor.netty..""".split("\\s");
 
     /** Without the generated messages. */
     private static final JavaClasses ALL = new ClassFileImporter()
@@ -177,6 +194,52 @@ class ArchitectureTest {
                 .check(ALL);
     }
 
+    /** A new library counts as open-ended. A method may use it after {@code requireWorker}. */
+    @Test
+    void theFrontOfACoordinatorUsesNoOtherLibrariesThanTheListedOnes() throws IOException {
+        var ofWorker = resideInAnyPackage(
+                        "io.diagon.sql..", "io.diagon.coordinator.api.sql", "io.diagon.ingest.processors")
+                .or(nameMatching(".*[.]TemplateParser.*"));
+        var ofFront = resideInAnyPackage(
+                        "io.diagon.coordinator..", "io.diagon.dsl..", "io.diagon.date..", "io.diagon.ingest..")
+                .and(not(ofWorker));
+        var openEnded = ofWorker.or(not(resideInAnyPackage(FOUNDATION)));
+        Set<String> uses = new TreeSet<>();
+        for (JavaClass type : ALL.that(ofFront)) {
+            for (JavaAccess<?> access : type.getAccessesFromSelf()) {
+                JavaClass target = access.getTargetOwner().getBaseComponentType();
+                if (openEnded.test(target) && !requiresWorker(access.getOrigin())) {
+                    uses.add(type.getName().replaceAll(".*[.]|[$].*", "") + " "
+                            + (ofWorker.test(target)
+                                    ? target.getSimpleName()
+                                    : target.getName().replaceAll("^(\\w+[.]\\w+[.]\\w+).*", "$1")));
+                }
+            }
+        }
+        Set<String> listed = new TreeSet<>(
+                Resources.readLines(Resources.getResource("front-libraries.txt"), StandardCharsets.UTF_8));
+        listed.removeIf(line -> line.startsWith("#"));
+        assertThat(Sets.symmetricDifference(uses, listed))
+                .as("new or former uses")
+                .isEmpty();
+    }
+
+    /** So a wrong placement of a route cannot bring their libraries into the front. */
+    @ParameterizedTest
+    @CsvSource({
+        "sql.Sql, <init>",
+        "sql.export.Export, <init>",
+        "ingest.pipeline.PipelineParser, parse",
+        "script.ScriptThreads, call",
+        "coordinator.http.BodyDecoder, convert"
+    })
+    void anEntranceToOpenEndedWorkRequiresTheWorker(String type, String method) {
+        assertThat(ALL.get("io.diagon." + type).getCodeUnits())
+                .filteredOn(code -> code.getName().equals(method))
+                .isNotEmpty()
+                .allMatch(ArchitectureTest::requiresWorker);
+    }
+
     @Test
     void theDslKnowsNeitherSpringNorNetty() {
         assertIndependent("io.diagon.dsl..", "org.springframework..", "io.netty..", "reactor..");
@@ -224,6 +287,11 @@ class ArchitectureTest {
                 .dependOnClassesThat()
                 .resideInAnyPackage(targets)
                 .check(ALL);
+    }
+
+    private static boolean requiresWorker(JavaCodeUnit code) {
+        return code.getMethodCallsFromSelf().stream()
+                .anyMatch(call -> call.getName().equals("requireWorker"));
     }
 
     private static String feature(JavaClass type) {

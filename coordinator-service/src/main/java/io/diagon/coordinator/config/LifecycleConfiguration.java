@@ -19,7 +19,6 @@ import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.core.jobs.Jobs;
 import io.diagon.coordinator.core.worker.FrontClient;
 import io.diagon.dsl.json.Json;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.protocol.snapshot.Repository;
@@ -137,8 +136,6 @@ class LifecycleConfiguration {
     }
 
     private static Optional<Json> json(String text) {
-        return text.isEmpty()
-                ? Optional.empty()
-                : Optional.of(Json.parse(ByteString.copyFromUtf8(text), MemoryAccount.ofDefinition()));
+        return text.isEmpty() ? Optional.empty() : Optional.of(Json.parseDefinition(ByteString.copyFromUtf8(text)));
     }
 }

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.config;
 
+import io.diagon.cluster.StateSize;
 import io.diagon.coordinator.core.admin.ClusterMetrics;
 import io.diagon.coordinator.core.admin.NodeLedger;
 import io.diagon.coordinator.core.admin.StatsCollector;
@@ -9,7 +10,6 @@ import io.diagon.coordinator.core.cluster.CoordinatorClient;
 import io.diagon.coordinator.core.cluster.Registration;
 import io.diagon.coordinator.core.worker.NodeProcesses;
 import io.diagon.memory.Ledger;
-import io.diagon.memory.StateSize;
 import io.diagon.metrics.ServiceCollector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;
 import java.util.stream.Stream;

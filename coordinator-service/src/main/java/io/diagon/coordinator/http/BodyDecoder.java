@@ -3,6 +3,7 @@ package io.diagon.coordinator.http;
 import io.diagon.dsl.json.DocumentJson;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.RequestScope;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
@@ -136,6 +137,7 @@ record BodyDecoder(String encoding, ContentFormat format) {
 
     /** Each value becomes a line, as bulk requests need it. */
     private void convert(InputStream in, OutputStream out) throws IOException {
+        RequestScope.current().requireWorker();
         try (JsonParser parser = format.factory().createParser(ObjectReadContext.empty(), in)) {
             // Smile ends each document of a stream with a marker, for which the parser returns no token.
             while (parser.nextToken() != null || (format == ContentFormat.SMILE && parser.nextToken() != null)) {

@@ -14,8 +14,8 @@ import java.util.concurrent.atomic.AtomicReference;
  * worker. A handler may catch the exception that says so, so the state of this scope decides. Thread-safe.
  */
 final class FrontScope extends RequestScope {
-    /** The reservations of a small request. */
-    private static final long MAX_BYTES = 8 << 20;
+    /** The reserved bytes and the steps of a small request, together. */
+    private static final long BUDGET = 8 << 20;
 
     private enum State {
         /** The coordinator has no worker, or the request has no route yet. */
@@ -28,7 +28,7 @@ final class FrontScope extends RequestScope {
     private final long startNanos;
     private final RequestMemory memory;
     private final AtomicReference<State> state = new AtomicReference<>(State.UNLIMITED);
-    private final AtomicLong reserved = new AtomicLong();
+    private final AtomicLong spent = new AtomicLong();
     private volatile long renewedNanos;
     private volatile boolean isLate;
 
@@ -82,7 +82,12 @@ final class FrontScope extends RequestScope {
 
     @Override
     public void onReserve(long bytes) {
-        if (isInFront() && reserved.addAndGet(bytes) > MAX_BYTES) {
+        spend(bytes);
+    }
+
+    @Override
+    public void spend(long steps) {
+        if (isInFront() && spent.addAndGet(steps) > BUDGET) {
             requireWorker();
         }
     }

@@ -17,6 +17,9 @@ import tools.jackson.core.filter.TokenFilter;
  * within an element, {@code **} any number of elements.
  */
 final class PathFilter extends TokenFilter {
+    /** A longer parameter starts its request in the worker, because a request cannot move during its response. */
+    static final int SHORT_LENGTH = 256;
+
     /** How many names each filter caches the result for. Hits repeat the same names. */
     private static final int MAX_KNOWN = 256;
 

@@ -5,7 +5,6 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.FairShare;
-import io.diagon.memory.HeapArrays;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
 import io.diagon.worker.CancelReason;
@@ -144,7 +143,7 @@ final class RequestBodies {
             // The last step is larger, which spares a bulk half of its copies. A client must still send a quarter.
             long next = 4 * needed >= contentLength && contentLength >= 0 ? most : 2L * bytes.length;
             long capacity = Math.max(needed, Math.min(Math.max(FIRST_BYTES, next), most));
-            reserve(HeapArrays.bytes(capacity) - (bytes.length == 0 ? 0 : HeapArrays.bytes(bytes.length)));
+            reserve(capacity - bytes.length);
             bytes = Arrays.copyOf(bytes, (int) capacity);
         }
 

@@ -1,10 +1,10 @@
 package io.diagon.coordinator.http;
 
+import io.diagon.cluster.BreakerLimit;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.tasks.TaskRegistry;
 import io.diagon.coordinator.core.worker.FrontClient;
 import io.diagon.coordinator.core.worker.NodeProcesses;
-import io.diagon.memory.BreakerLimit;
 import io.diagon.memory.Ledger;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.settings.ClusterSettings;

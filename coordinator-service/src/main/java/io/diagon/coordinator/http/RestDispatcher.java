@@ -210,6 +210,9 @@ final class RestDispatcher {
                     isRead || target.method() == RestMethod.GET || route.placement() == Placement.SMALL_WRITE);
             if (body.rest() == null
                     && decoder.isSmall(body.size(), route.placement().maxBytes())
+                    && query.getOrDefault(GlobalParameters.FILTER_PATH.name(), "")
+                                    .length()
+                            <= PathFilter.SHORT_LENGTH
                     && (!isRead || ContentFormat.of(query) == ContentFormat.JSON)) {
                 return false;
             }
@@ -394,7 +397,8 @@ final class RestDispatcher {
                 out.reset();
                 Thread.startVirtualThread(() -> inContext(() -> respond(response)));
                 return;
-            } catch (IOException | RuntimeException | Error failure) {
+            } catch (IOException | RuntimeException | Error thrown) {
+                Throwable failure = scope.explain(thrown);
                 out.abort();
                 if (response instanceof RestResponse.StreamResponse) {
                     LOG.warn("a stream ends before its last row [{}]", failure.toString());

@@ -3,7 +3,6 @@ package io.diagon.coordinator.http;
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.dsl.json.Json;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.memory.RequestBreaker;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -31,7 +30,7 @@ public final class RestCalls {
         try (JsonGenerator generator = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
             answer.body().write(generator);
         }
-        return Json.parse(ByteString.copyFrom(out.toByteArray()), MemoryAccount.ofDefinition());
+        return Json.parse(ByteString.copyFrom(out.toByteArray()));
     }
 
     public String text(String target) {

@@ -1,5 +1,6 @@
 package io.diagon.datanode.api;
 
+import io.diagon.cluster.BreakerLimit;
 import io.diagon.datanode.api.metrics.MetricSources;
 import io.diagon.datanode.api.metrics.NodeGauges;
 import io.diagon.datanode.api.metrics.NodeMetrics;
@@ -34,7 +35,6 @@ import io.diagon.datanode.lifecycle.replication.ReplicaSession;
 import io.diagon.datanode.storage.Storage;
 import io.diagon.datanode.storage.shard.ShardRegistry;
 import io.diagon.engine.NativeTexts;
-import io.diagon.memory.BreakerLimit;
 import io.diagon.memory.Ledger;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.protocol.shard.WorkloadUsage;

@@ -9,6 +9,7 @@ import io.diagon.error.SearchException;
 import io.diagon.index.FieldDeclarations;
 import io.diagon.index.FieldTypes;
 import io.diagon.index.Wildcards;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
@@ -57,7 +58,7 @@ public final class FieldCatalog {
         if (++lookups > MAX_LOOKUPS || field.contains("#")) {
             return types().get(field);
         }
-        for (IndexMapping mapping : mappings.get()) {
+        for (IndexMapping mapping : mappings()) {
             FieldMapping found = FieldTypes.find(mapping.getPropertiesList(), field);
             if (found != null) {
                 return FieldDeclarations.get(found.getType()).basicType();
@@ -75,7 +76,7 @@ public final class FieldCatalog {
     public boolean isDerived(String field) {
         String name = field.split("\\.", 2)[0];
         return derivedInRequest.contains(name)
-                || mappings.get().stream().anyMatch(mapping -> mapping.containsDerived(name));
+                || mappings().stream().anyMatch(mapping -> mapping.containsDerived(name));
     }
 
     /**
@@ -116,16 +117,23 @@ public final class FieldCatalog {
         return DateFormat.of(patterns.isEmpty() ? field.getFormat() : patterns, locale.replace("\"", ""));
     }
 
+    /** Each caller visits all of them. */
+    private Collection<IndexMapping> mappings() {
+        Collection<IndexMapping> all = mappings.get();
+        all.forEach(mapping -> RequestScope.current().spend(1L + mapping.getPropertiesCount()));
+        return all;
+    }
+
     /** The mappings of a field, in the order of the indices. */
     private Stream<FieldMapping> definitions(String name) {
-        return mappings.get().stream()
+        return mappings().stream()
                 .flatMap(mapping -> Stream.ofNullable(FieldTypes.find(mapping.getPropertiesList(), name)));
     }
 
     private Map<String, FieldType> types() {
         if (types == null) {
             Map<String, FieldType> found = new TreeMap<>();
-            for (IndexMapping mapping : mappings.get()) {
+            for (IndexMapping mapping : mappings()) {
                 forEachField(
                         mapping,
                         (name, field) -> found.putIfAbsent(
@@ -148,6 +156,7 @@ public final class FieldCatalog {
             String prefix, List<FieldMapping> fields, BiConsumer<String, FieldMapping> consumer) {
         for (FieldMapping field : fields) {
             String name = prefix + field.getName();
+            RequestScope.current().spend(name.length());
             consumer.accept(name, field);
             forEachField(name + '.', field.getPropertiesList(), consumer);
             forEachField(name + '.', field.getFieldsList(), consumer);

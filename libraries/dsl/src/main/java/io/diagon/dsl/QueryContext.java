@@ -4,6 +4,7 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.script.Script;
 import io.diagon.script.Scripts;
 import io.diagon.settings.Setting;
@@ -27,30 +28,24 @@ public final class QueryContext {
     private final List<String> aggregationTypes = new ArrayList<>();
     private final ClusterState state;
     private final VectorContext vectors;
-    private final MemoryAccount memory;
+
     private final Map<String, String> settings;
     private int depth;
+    private long expandedBytes;
 
-    public QueryContext(FieldCatalog fields, long nowMillis, MemoryAccount memory) {
-        this(fields, nowMillis, false, memory);
+    public QueryContext(FieldCatalog fields, long nowMillis) {
+        this(fields, nowMillis, false);
     }
 
     /**
      * @param lenientQueryStrings whether query strings ignore values that do not fit the type of a field, unless they
      *     say otherwise
      */
-    public QueryContext(FieldCatalog fields, long nowMillis, boolean lenientQueryStrings, MemoryAccount memory) {
-        this(
-                fields,
-                nowMillis,
-                lenientQueryStrings,
-                ClusterState.UNKNOWN,
-                VectorContext.NONE,
-                document -> {
-                    throw SearchException.invalid("the query can not refer to a document here [" + document.index()
-                            + "/" + document.id() + "]");
-                },
-                memory);
+    public QueryContext(FieldCatalog fields, long nowMillis, boolean lenientQueryStrings) {
+        this(fields, nowMillis, lenientQueryStrings, ClusterState.UNKNOWN, VectorContext.NONE, document -> {
+            throw SearchException.invalid(
+                    "the query can not refer to a document here [" + document.index() + "/" + document.id() + "]");
+        });
     }
 
     /**
@@ -63,9 +58,8 @@ public final class QueryContext {
             boolean lenientQueryStrings,
             ClusterState state,
             VectorContext vectors,
-            IndexedDocuments documents,
-            MemoryAccount memory) {
-        this.memory = memory;
+            IndexedDocuments documents) {
+
         this.vectors = vectors;
         this.state = state;
         this.settings = state.settings();
@@ -80,9 +74,17 @@ public final class QueryContext {
         return aggregationTypes;
     }
 
-    /** Pays for the JSON that a query expands to, or reads from documents. */
-    public MemoryAccount memory() {
-        return memory;
+    /**
+     * Counts bytes that a parser makes of a shorter text. A stored query has a limit, because the front also parses it
+     * for work that cannot move to the worker.
+     */
+    public void expand(long bytes) {
+        RequestScope.current().spend(bytes);
+        expandedBytes += bytes;
+        if (!state.known() && expandedBytes > MemoryAccount.DEFINITION_BYTES) {
+            throw SearchException.invalid(
+                    "the query expands to more bytes than [" + MemoryAccount.DEFINITION_BYTES + "]");
+        }
     }
 
     /** The state with the stored scripts; {@link ClusterState#UNKNOWN} if they are looked up later. */

@@ -3,7 +3,6 @@ package io.diagon.dsl;
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.RawJson;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.common.SourceFilter;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonParser;
@@ -41,8 +40,8 @@ public final class SourceFilters {
     }
 
     /** Parses the value that the parser has reached, and moves to its end. */
-    public static @Nullable SourceFilter parse(JsonParser parser, MemoryAccount memory) {
+    public static @Nullable SourceFilter parse(JsonParser parser) {
         byte[] value = RawJson.bytes(json -> json.copyCurrentStructure(parser));
-        return parse(Json.parse(ByteString.copyFrom(value), memory));
+        return parse(Json.parse(ByteString.copyFrom(value)));
     }
 }

@@ -70,17 +70,4 @@ class FieldProcessorsTest {
     void changeFields(String processors, String source, String expected) {
         assertThat(runner.run(processors, source)).isEqualTo(expected);
     }
-
-    /** A field that is copied into itself doubles each time. */
-    @ParameterizedTest
-    @CsvSource("copy")
-    void addOnlyAsMuchAsTheMemoryHolds(String type) {
-        String copy = "{'" + type + "': {'source_field': 'a', 'target_field': 'a.%d'}}";
-        StringBuilder copies = new StringBuilder(copy.formatted(0));
-        for (int i = 1; i < 40; i++) {
-            copies.append(',').append(copy.formatted(i));
-        }
-
-        assertThat(runner.run(copies.toString(), "{'a': {'b': 'text'}}")).contains("processors added more than");
-    }
 }

@@ -1,9 +1,15 @@
 package io.diagon.index;
 
+import io.diagon.memory.RequestScope;
 import java.util.List;
 
 /** Matches names against patterns in which {@code *} stands for any sequence of characters, also an empty one. */
 public final class Wildcards {
+    /** A call takes about as long as so many comparisons. */
+    private static final int STEPS_OF_CALL = 8;
+
+    private static final int STEPS_PER_REPORT = 1 << 16;
+
     private Wildcards() {}
 
     /** Whether the text has a {@code *}. A question mark is no wildcard. */
@@ -11,13 +17,21 @@ public final class Wildcards {
         return text.indexOf('*') >= 0;
     }
 
-    /** Takes at most the product of both lengths, because only the last {@code *} is ever tried again. */
+    /**
+     * Takes at most the product of both lengths, because only the last {@code *} is ever tried again. The request
+     * {@linkplain RequestScope#spend spends} these steps.
+     */
     public static boolean matches(String pattern, String text) {
         int p = 0;
         int t = 0;
         int star = -1;
         int retry = 0;
+        int steps = STEPS_OF_CALL;
         while (t < text.length()) {
+            if (++steps == STEPS_PER_REPORT) {
+                RequestScope.current().spend(steps);
+                steps = 0;
+            }
             if (p < pattern.length() && pattern.charAt(p) == '*') {
                 star = p++;
                 retry = t;
@@ -28,13 +42,14 @@ public final class Wildcards {
                 p = star + 1;
                 t = ++retry;
             } else {
-                return false;
+                break;
             }
         }
         while (p < pattern.length() && pattern.charAt(p) == '*') {
             p++;
         }
-        return p == pattern.length();
+        RequestScope.current().spend((long) steps + p);
+        return t == text.length() && p == pattern.length();
     }
 
     /** Whether one of the patterns matches the text; false without patterns. */

@@ -1,11 +1,11 @@
 package io.diagon.memory;
 
-/**
- * Pays for heap that the input of a user makes a node allocate. Code that parses, expands or rewrites such input takes
- * one as an argument.
- */
+/** Pays for the heap of bodies, responses, joins, sorts and groups. So a large request gets 429, and ends no worker. */
 @FunctionalInterface
 public interface MemoryAccount {
+    /** The heap of one parsed definition: about 100,000 JSON values. */
+    long DEFINITION_BYTES = 16 << 20;
+
     /**
      * Called before the allocation, or in small steps during it.
      *
@@ -34,11 +34,13 @@ public interface MemoryAccount {
         return new RequestBreaker(() -> limitBytes).open();
     }
 
-    /**
-     * An account for a definition in the configuration or the cluster state, such as a pipeline. It has room for about
-     * 100,000 JSON values.
-     */
+    /** An account for a definition in the configuration or the cluster state, which outlives its request. */
     static MemoryAccount ofDefinition() {
-        return upTo(16 << 20);
+        return upTo(DEFINITION_BYTES);
+    }
+
+    /** Reserves nothing, and only calls {@link RequestScope#spend}. */
+    static MemoryAccount ofScope() {
+        return (bytes, _) -> RequestScope.current().spend(bytes);
     }
 }

@@ -42,6 +42,21 @@ public class RequestScope {
     /** Precedes open-ended work. In the front of a coordinator it throws, and the request starts again in a worker. */
     public void requireWorker() {}
 
+    /** Like {@link #requireWorker}, but a request that cannot move goes on. The work needs a bound of its own. */
+    public final void preferWorker() {
+        if (isInFront()) {
+            requireWorker();
+        }
+    }
+
+    /**
+     * Counts work that a small request can multiply, such as patterns times names. Above its budget, the request leaves
+     * the front as with {@link #preferWorker}.
+     *
+     * @param steps allocated bytes or compared characters
+     */
+    public void spend(long steps) {}
+
     /** Precedes a change of documents, of a scroll or of the cluster. The request cannot start again afterwards. */
     public void beforeChange() {}
 

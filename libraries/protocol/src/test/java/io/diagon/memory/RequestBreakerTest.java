@@ -53,12 +53,6 @@ class RequestBreakerTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"0, 16", "1000, 1016", "600000, 1048576", "1048560, 1048576", "1048561, 2097152"})
-    void largeArraysTakeWholeRegions(long length, long bytes) {
-        assertThat(HeapArrays.bytes(length)).isEqualTo(bytes);
-    }
-
-    @ParameterizedTest
     @ValueSource(strings = {"", "60", "101%", "-1%", "1x"})
     void rejectsInvalidLimits(String value) {
         assertThatThrownBy(() -> ClusterSettings.REQUEST_MEMORY.parse(value).of(1000))

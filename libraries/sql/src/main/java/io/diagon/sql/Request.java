@@ -5,7 +5,6 @@ import static io.diagon.error.SearchException.invalid;
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.SearchException;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.sql.syntax.Language;
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
@@ -25,23 +24,19 @@ import org.jspecify.annotations.Nullable;
  * @param nowMillis the same for all pages
  */
 public record Request(Language language, Json body, int fetchSize, String scrollId, long returned, long nowMillis) {
-    private static final int MAX_CURSOR_LENGTH = 8 << 20;
     private static final Pattern EXPLAIN = Pattern.compile("(?i)\\s*+explain\\s");
 
     /**
      * A cursor has the whole request, so any coordinator can go on with it. Its scroll belongs to the user who has
      * opened it.
      */
-    public static Request parse(Language language, Json json, MemoryAccount memory) {
+    public static Request parse(Language language, Json json) {
         String cursor = json.textOr("cursor", "");
         if (cursor.isEmpty()) {
             return of(language, json, "", 0, System.currentTimeMillis());
         }
         try {
-            Json saved = Json.parse(
-                    ByteString.copyFrom(
-                            Base64.getUrlDecoder().decode(cursor.length() > MAX_CURSOR_LENGTH ? "" : cursor)),
-                    memory);
+            Json saved = Json.parse(ByteString.copyFrom(Base64.getUrlDecoder().decode(cursor)));
             return of(
                     language,
                     saved.required("body"),

@@ -4,6 +4,7 @@ import static io.diagon.error.SearchException.invalid;
 
 import com.google.common.collect.Streams;
 import io.diagon.error.SearchException;
+import io.diagon.memory.RequestScope;
 import io.diagon.settings.QuerySettings;
 import io.diagon.sql.plan.OperatorPlanner;
 import io.diagon.sql.plan.Planning;
@@ -44,6 +45,10 @@ import org.jspecify.annotations.Nullable;
  * ILLEGAL_ARGUMENT for its meaning.
  */
 public record Sql(Request request, Cluster cluster) {
+    public Sql {
+        RequestScope.current().requireWorker();
+    }
+
     /** Parses, plans and runs a query. {@code SHOW} and {@code DESCRIBE} are answered from the metadata. */
     public Result run() {
         return run(maxRows());
@@ -105,11 +110,7 @@ public record Sql(Request request, Cluster cluster) {
         }
 
         Tokens tokens = new Tokens(
-                planning.text(),
-                Language.PPL,
-                request.parameters(),
-                cluster.setting(QuerySettings.MAX_DEPTH),
-                planning.execution().memory());
+                planning.text(), Language.PPL, request.parameters(), cluster.setting(QuerySettings.MAX_DEPTH));
         return new Pipelines(planning, tokens, planner).plan();
     }
 
@@ -121,8 +122,7 @@ public record Sql(Request request, Cluster cluster) {
                 new QueryText(request.query()),
                 Language.SQL,
                 request.parameters(),
-                cluster.setting(QuerySettings.MAX_DEPTH),
-                cluster.memory().inSteps()));
+                cluster.setting(QuerySettings.MAX_DEPTH)));
     }
 
     private Planning planning() {

@@ -1,6 +1,7 @@
 package io.diagon.master.index;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.StateSize;
 import io.diagon.cluster.StoredObject;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -8,7 +9,6 @@ import io.diagon.master.allocation.AllocationSettings;
 import io.diagon.master.state.Decision;
 import io.diagon.memory.FairShare;
 import io.diagon.memory.Ledger;
-import io.diagon.memory.StateSize;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.record.ClusterRecord;

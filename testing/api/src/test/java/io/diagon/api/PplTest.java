@@ -72,8 +72,6 @@ class PplTest extends SharedClusterTest {
         | stats count() by span(ms, 1h) => that of a number has none
         | parse line '(?<a>' => the regular expression is not valid
         | eval a = repeat('a', 60) | regex a='(.*a){30}b' => steps for one value
-        | eval a = reduce(split(space(99), ''), 'a', (s, x) -> mvappend(s, s)) => at most
-        | eval a = split(space(999), ''), b = forall(a, x -> forall(a, y -> forall(a, z -> true))) => at most
         """)
     void aMistakeIsNamed(String text, String details) {
         JsonNode response = query(text);
@@ -84,12 +82,10 @@ class PplTest extends SharedClusterTest {
     }
 
     @Test
-    void deepAndLargeQueriesAreRefused() {
+    void deepQueriesAreRefused() {
         for (String text : List.of(
                 "| head".repeat(5000),
-                "| transpose 999".repeat(2),
                 "| eval a = 1" + ", a = a".repeat(5000),
-                "| appendpipe [ head ]".repeat(40),
                 "source=[".repeat(5000),
                 "search " + "(".repeat(5000))) {
             assertThat(query(text).at("/error/details").asString()).contains("at most");

@@ -6,7 +6,6 @@ import io.diagon.testing.Poll;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -209,7 +208,6 @@ class SqlTest extends SharedClusterTest {
         SELECT max(big * big) FROM staff => out of range
         SELECT (SELECT age FROM staff) => more than one row
         SELECT 9223372036854775807 + 1 => out of range
-        SELECT repeat('ab', 9999999) => at most [1048576] characters
         SELECT age FROM staff WHERE match(name, 'lee') OR upper(team) = 'B' => a relevance function must be in WHERE
         SELECT max(CAST(big AS int)) FROM staff => out of range
         SELECT sum(price) FROM odd => excludes a field from _source
@@ -241,17 +239,11 @@ class SqlTest extends SharedClusterTest {
     }
 
     @Test
-    void deepAndLargeQueriesAreRefused() {
+    void deepQueriesAreRefused() {
         for (String query : List.of(
                 "SELECT " + "(".repeat(5000) + "1",
                 "SELECT 1" + " + 1".repeat(5000),
-                "SELECT " + "NOT ".repeat(5000) + "true",
-                "SELECT " + "CASE ".repeat(30) + "1" + " WHEN 1 THEN 1 WHEN 2 THEN 2 END".repeat(30),
-                "SELECT 1" + " UNION SELECT 1".repeat(50),
-                "SELECT 1 FROM staff GROUP BY team" + ", ROLLUP(age)".repeat(50),
-                IntStream.range(0, 25)
-                        .mapToObj("EXISTS (SELECT 1 FROM staff WHERE age > t.floor + %d)"::formatted)
-                        .collect(Collectors.joining(" AND ", "SELECT 1 FROM teams t WHERE ", "")))) {
+                "SELECT " + "NOT ".repeat(5000) + "true")) {
             assertThat(post(body(query)).at("/error/details").asString()).contains("at most");
         }
     }

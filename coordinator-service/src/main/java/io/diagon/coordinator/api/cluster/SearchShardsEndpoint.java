@@ -23,7 +23,6 @@ import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.dsl.search.SearchBodyParser;
 import io.diagon.index.DocumentRouter;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.search.SearchBody;
@@ -63,8 +62,7 @@ final class SearchShardsEndpoint implements RestEndpoint {
         List<ResolvedIndex> indices =
                 IndexResolver.resolve(state, expression, IndexParameters.read(request, IndexParameters.AVAILABLE));
         Preference preference = Preference.parse(request.get(PREFERENCE, ""));
-        Optional<SearchSlice> slice =
-                request.hasBody() ? slice(request.json(), indices, request.memory()) : Optional.empty();
+        Optional<SearchSlice> slice = request.hasBody() ? slice(request.json(), indices) : Optional.empty();
         record Shard(IndexMetadata index, List<ShardRouting> copies) {}
         List<Shard> shards = new ArrayList<>();
         for (ResolvedIndex index : indices) {
@@ -101,12 +99,12 @@ final class SearchShardsEndpoint implements RestEndpoint {
         });
     }
 
-    private static Optional<SearchSlice> slice(Json body, List<ResolvedIndex> indices, MemoryAccount memory) {
+    private static Optional<SearchSlice> slice(Json body, List<ResolvedIndex> indices) {
         long now = System.currentTimeMillis();
         FieldCatalog fields = new FieldCatalog(
                 () -> indices.stream().map(index -> index.index().getMapping()).toList());
         SearchBody.Builder search = SearchBodyParser.defaults(now);
-        SearchBodyParser.parse(body, search, new QueryContext(fields, now, memory));
+        SearchBodyParser.parse(body, search, new QueryContext(fields, now));
         return SearchSlice.of(search.getShard().getQuery());
     }
 
@@ -118,7 +116,7 @@ final class SearchShardsEndpoint implements RestEndpoint {
         }
         if (!index.aliasFilters().isEmpty()) {
             List<Json> filters = index.aliasFilters().stream()
-                    .map(filter -> QueryNormalizer.normalize(Json.parse(filter, MemoryAccount.ofDefinition())))
+                    .map(filter -> QueryNormalizer.normalize(Json.parseDefinition(filter)))
                     .toList();
             RawJson.write(
                     json.writeName("filter"),

@@ -97,7 +97,7 @@ public final class BulkParser {
             }
             // The lines of logs have no ids, so most are equal. An update keeps the failure of its document.
             if (parsed == null || parsed.type() == WriteOperation.Type.UPDATE || !actionLine.equals(parsedLine)) {
-                parsed = ActionLine.parse(actionLine.toByteArray(), line, defaults, memory);
+                parsed = ActionLine.parse(actionLine.toByteArray(), line, defaults);
                 parsedLine = actionLine;
             }
             items.add(parsed.item(parsed.type() == WriteOperation.Type.DELETE ? ByteString.EMPTY : source()));
@@ -159,7 +159,6 @@ public final class BulkParser {
     private static final class ActionLine {
         private final WriteOperation.Builder operation = WriteOperation.newBuilder();
         private final int line;
-        private final MemoryAccount memory;
         private String index;
         private boolean requireAlias;
         private @Nullable String pipeline;
@@ -167,8 +166,7 @@ public final class BulkParser {
         private @Nullable SourceFilter returned;
         private @Nullable SearchException rejection;
 
-        private ActionLine(int line, Defaults defaults, MemoryAccount memory) {
-            this.memory = memory;
+        private ActionLine(int line, Defaults defaults) {
             this.line = line;
             this.index = defaults.index;
             this.requireAlias = defaults.requireAlias;
@@ -177,8 +175,8 @@ public final class BulkParser {
             operation.setRouting(defaults.routing);
         }
 
-        static ActionLine parse(byte[] text, int line, Defaults defaults, MemoryAccount memory) {
-            ActionLine parsed = new ActionLine(line, defaults, memory);
+        static ActionLine parse(byte[] text, int line, Defaults defaults) {
+            ActionLine parsed = new ActionLine(line, defaults);
             try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
                 parsed.read(parser);
             } catch (JacksonException malformed) {
@@ -196,8 +194,7 @@ public final class BulkParser {
         BulkItem item(ByteString source) {
             if (operation.getType() == WriteOperation.Type.UPDATE) {
                 try {
-                    operation.setUpdate(
-                            UpdateParser.parse(source, returned, memory).setRetryOnConflict(retryOnConflict));
+                    operation.setUpdate(UpdateParser.parse(source, returned).setRetryOnConflict(retryOnConflict));
                 } catch (SearchException malformed) {
                     rejection = rejection == null ? malformed : rejection;
                 }
@@ -231,7 +228,7 @@ public final class BulkParser {
                     continue;
                 }
                 if (name.equals("_source")) {
-                    returned = SourceFilters.parse(parser, memory);
+                    returned = SourceFilters.parse(parser);
                 } else if (value.isScalarValue()) {
                     readMember(name, parser);
                 } else {

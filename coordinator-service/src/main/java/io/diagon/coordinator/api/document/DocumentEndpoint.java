@@ -80,7 +80,7 @@ final class DocumentEndpoint implements RestEndpoint {
 
     private RestResponse update(RestRequest request) {
         ByteString body = request.requiredBody();
-        Update.Builder update = UpdateParser.parse(body, SourceParameters.ofUpdate(request), request.memory())
+        Update.Builder update = UpdateParser.parse(body, SourceParameters.ofUpdate(request))
                 .setRetryOnConflict(request.get(RETRY_ON_CONFLICT, 0));
         update.setDocAsUpsert(request.get(DOC_AS_UPSERT, update.getDocAsUpsert()));
         return write(request, operation(request, WriteOperation.Type.UPDATE).setUpdate(update));

@@ -7,7 +7,6 @@ import io.diagon.dsl.json.ClosestName;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.common.SourceFilter;
 import io.diagon.protocol.script.Script;
 import io.diagon.protocol.write.Update;
@@ -36,7 +35,7 @@ public final class UpdateParser {
      * @param returned the fields of the new document that the response returns if the body has no {@code _source};
      *     null: none
      */
-    public static Update.Builder parse(ByteString body, @Nullable SourceFilter returned, MemoryAccount memory) {
+    public static Update.Builder parse(ByteString body, @Nullable SourceFilter returned) {
         Update.Builder update = Update.newBuilder();
         setReturned(returned, update);
         try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), body.newInput())) {
@@ -52,7 +51,7 @@ public final class UpdateParser {
                     throw new SearchException(ErrorCode.JSON_PARSE, "Duplicate field '" + name + "'");
                 }
                 parser.nextToken();
-                readMember(name, parser, body, update, memory);
+                readMember(name, parser, body, update);
             }
         } catch (JacksonException malformed) {
             throw new SearchException(ErrorCode.JSON_PARSE, malformed.getOriginalMessage());
@@ -67,20 +66,19 @@ public final class UpdateParser {
         return update;
     }
 
-    private static void readMember(
-            String name, JsonParser parser, ByteString body, Update.Builder update, MemoryAccount memory) {
+    private static void readMember(String name, JsonParser parser, ByteString body, Update.Builder update) {
         switch (name) {
             case "doc" -> update.setPartialDocument(slice(parser, body));
             case "upsert" -> update.setUpsert(slice(parser, body));
             case "doc_as_upsert" -> update.setDocAsUpsert(flag(parser));
             case "detect_noop" -> update.setDetectNoop(flag(parser));
-            case "_source" -> setReturned(SourceFilters.parse(parser, memory), update);
+            case "_source" -> setReturned(SourceFilters.parse(parser), update);
             case "scripted_upsert" -> update.setScriptedUpsert(flag(parser));
             case "script" ->
                 update.setScript(ScriptParser.script(
                         parser.currentToken() == JsonToken.VALUE_STRING
                                 ? Json.scalar(Json.Kind.STRING, parser.getString())
-                                : Json.parse(slice(parser, body), memory),
+                                : Json.parse(slice(parser, body)),
                         Script.Context.UPDATE));
             default ->
                 throw new SearchException(

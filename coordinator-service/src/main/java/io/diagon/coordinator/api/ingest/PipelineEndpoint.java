@@ -14,6 +14,7 @@ import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.ingest.IngestPipelines;
 import io.diagon.ingest.processors.Patterns;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.StoredCode;
 import java.util.List;
 import java.util.Map;
@@ -105,6 +106,7 @@ final class PipelineEndpoint implements RestEndpoint, ResourceType.Owner {
     }
 
     private static RestResponse patterns(RestRequest request) {
+        RequestScope.current().requireWorker();
         Map<String, String> patterns =
                 request.get(SORTED, false) ? new TreeMap<>(Patterns.builtIn()) : Patterns.builtIn();
         return RestResponse.object(json -> {

@@ -7,7 +7,6 @@ import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.lifecycle.Policy;
 import java.util.List;
@@ -33,7 +32,7 @@ public final class Policies {
 
     /** Parses the stored definition on every call. */
     static Json definition(Policy policy) {
-        return Json.parse(policy.getDefinition(), MemoryAccount.ofDefinition());
+        return Json.parseDefinition(policy.getDefinition());
     }
 
     /** @param patterns of names; none: all */

@@ -8,7 +8,6 @@ import io.diagon.coordinator.core.write.BulkExecutor;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.error.SearchException;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.AliasMetadata;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -106,7 +105,7 @@ public final class PolicyHistory {
                {"names": {"match_mapping_type": "string",
                           "mapping": {"type": "text", "fields": {"raw": {"type": "keyword"}}}}}]}}
             """.formatted(shards, replicas);
-        return Json.parse(ByteString.copyFromUtf8(text), MemoryAccount.ofDefinition());
+        return Json.parseDefinition(ByteString.copyFromUtf8(text));
     }
 
     /** Deletes the indices whose rollover is older than the retention, and rolls the newest one over if it is due. */

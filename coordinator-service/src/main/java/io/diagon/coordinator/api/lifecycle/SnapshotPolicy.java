@@ -5,7 +5,6 @@ import io.diagon.coordinator.api.snapshot.SnapshotOptions;
 import io.diagon.date.DateFormat;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.protocol.lifecycle.PolicyRun;
 import io.diagon.protocol.snapshot.Snapshot;
@@ -192,7 +191,7 @@ public record SnapshotPolicy(
     static boolean hasMade(Policy policy, Snapshot snapshot) {
         return snapshot.getName().matches(Pattern.quote(policy.getName()) + "-.+-[0-9a-z]{8,9}")
                 && !snapshot.getMetadata().isEmpty()
-                && Json.parse(snapshot.getMetadata(), MemoryAccount.ofDefinition())
+                && Json.parseDefinition(snapshot.getMetadata())
                         .find(OWNER)
                         .filter(owner -> owner.text().equals(policy.getName()))
                         .isPresent();

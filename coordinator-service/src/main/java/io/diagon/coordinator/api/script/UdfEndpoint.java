@@ -112,9 +112,7 @@ final class UdfEndpoint implements RestEndpoint, ResourceType.Owner {
             request.find(member)
                     .ifPresent(text -> definition.put(
                             member.name(),
-                            member.equals(PARAMETERS)
-                                    ? JsonMaps.read(ByteString.copyFromUtf8(text), MemoryAccount.ofDefinition())
-                                    : text));
+                            member.equals(PARAMETERS) ? JsonMaps.read(ByteString.copyFromUtf8(text)) : text));
         }
         return StoredCode.newBuilder()
                 .setKind(StoredCode.Kind.UDF)
@@ -157,12 +155,11 @@ final class UdfEndpoint implements RestEndpoint, ResourceType.Owner {
     private RestResponse test(RestRequest request) {
         Json body = request.json();
         body.allowOnly("_test", "document", "parameters");
-        IngestDocument document = IngestDocument.of(
-                JsonMaps.readObject(body.required("document").toBytes(), MemoryAccount.ofDefinition()));
+        IngestDocument document =
+                IngestDocument.of(JsonMaps.readObject(body.required("document").toBytes()));
         Script script = ScriptParser.udf(body.with("name", Json.of(request.variable("name"))), Script.Context.FIELD);
         ByteString result = threads.call(scripts -> JsonMaps.write(
                 new WasmCall(scripts.function(script), Scripts.params(script)).evaluate(document::valueOrNull)));
-        return RestResponse.object(
-                json -> JsonMaps.write(JsonMaps.read(result, MemoryAccount.ofDefinition()), json.writeName("result")));
+        return RestResponse.object(json -> JsonMaps.write(JsonMaps.read(result), json.writeName("result")));
     }
 }

@@ -27,7 +27,6 @@ import io.diagon.index.FieldDeclaration;
 import io.diagon.index.FieldDeclarations;
 import io.diagon.index.FieldTypes;
 import io.diagon.index.Wildcards;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
@@ -94,7 +93,7 @@ final class FieldCapsEndpoint implements RestEndpoint {
                             && (!mapping.hasIndex() || mapping.getIndex()),
                     FieldTypes.hasDocValues(mapping) || FieldTypes.hasFielddata(mapping),
                     mapping.containsOtherParameters("meta")
-                            ? Json.parse(mapping.getOtherParametersOrThrow("meta"), MemoryAccount.ofDefinition())
+                            ? Json.parseDefinition(mapping.getOtherParametersOrThrow("meta"))
                                     .members()
                             : Map.of());
         }

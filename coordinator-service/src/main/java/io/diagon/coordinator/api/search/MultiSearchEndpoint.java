@@ -25,11 +25,12 @@ import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
-import io.diagon.memory.HeapArrays;
 import io.diagon.memory.RequestMemory;
+import io.diagon.memory.RequestScope;
 import io.diagon.tracing.Trace;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
@@ -70,7 +71,7 @@ class MultiSearchEndpoint implements RestEndpoint {
 
     private RestResponse search(RestRequest request, boolean areTemplates) {
         long start = System.nanoTime();
-        request.memory().add(HeapArrays.bytes(request.body().size()), "<request_body>");
+        request.memory().add(request.body().size(), "<request_body>");
         List<MultiSearchParser.Search> lines = MultiSearchParser.parse(
                 request.body().toByteArray(),
                 request.variable("index", ""),
@@ -124,7 +125,8 @@ class MultiSearchEndpoint implements RestEndpoint {
                 Thread.currentThread().interrupt();
                 throw new SearchException(ErrorCode.TASK_CANCELLED, "search was interrupted", interrupted);
             } catch (ExecutionException failure) {
-                if (failure.getCause() instanceof SearchException known) {
+                if (RequestScope.current().explain(Objects.requireNonNull(failure.getCause()))
+                        instanceof SearchException known) {
                     invalid = known;
                 } else {
                     items.add(RestResponse.error(new SearchException(
@@ -144,8 +146,7 @@ class MultiSearchEndpoint implements RestEndpoint {
         // The memory of the parsed body is released as soon as the request is built.
         try (RequestMemory tree = memory.part()) {
             Json body = Json.parse(line.body(), tree);
-            JsonSearch source =
-                    new JsonSearch(line.isTemplate() ? templates.render(body, tree) : body, line.parameters());
+            JsonSearch source = new JsonSearch(line.isTemplate() ? templates.render(body) : body, line.parameters());
             if (source.isRemote(clusters)) {
                 return SearchResponseWriter.render(
                         () -> clusters.search(caller, source.toRemote()), line.parameters(), true);

@@ -48,7 +48,7 @@ final class MultiSearchParser {
             int bodyEnd = end(lines, position);
             ByteString body = UnsafeByteOperations.unsafeWrap(lines, position, bodyEnd - position);
             position = bodyEnd + 1;
-            searches.add(new Search(parameters(header, indices, shared, memory), body, areTemplates));
+            searches.add(new Search(parameters(header, indices, shared), body, areTemplates));
         }
         return searches;
     }
@@ -61,11 +61,10 @@ final class MultiSearchParser {
         return end;
     }
 
-    private static SearchParameters parameters(
-            byte[] header, String indices, ParameterValues shared, MemoryAccount memory) {
+    private static SearchParameters parameters(byte[] header, String indices, ParameterValues shared) {
         Map<String, String> values = new HashMap<>();
         String expression = indices;
-        Json parsed = isBlank(header) ? Json.EMPTY_OBJECT : Json.parse(UnsafeByteOperations.unsafeWrap(header), memory);
+        Json parsed = isBlank(header) ? Json.EMPTY_OBJECT : Json.parse(UnsafeByteOperations.unsafeWrap(header));
         for (Map.Entry<String, Json> member : parsed.members().entrySet()) {
             String key = member.getKey();
             Json value = member.getValue();

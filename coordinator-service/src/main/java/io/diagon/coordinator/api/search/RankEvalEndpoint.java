@@ -15,7 +15,6 @@ import io.diagon.coordinator.http.ShardFailureWriter;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.SearchException;
-import io.diagon.memory.RequestMemory;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -70,7 +69,7 @@ final class RankEvalEndpoint implements RestEndpoint {
             rated.allowOnly("request", "id", "request", "ratings", "template_id", "params", "summary_fields");
             String id = rated.required("id").asText();
             Map<DocumentKey, Integer> ratings = ratings(rated);
-            Json search = search(rated, body, request.memory())
+            Json search = search(rated, body)
                     .with("size", Json.of(metric.hits()))
                     .with("_source", rated.find("summary_fields").orElse(Json.of(false)));
             try {
@@ -116,7 +115,7 @@ final class RankEvalEndpoint implements RestEndpoint {
         return ratings;
     }
 
-    private Json search(Json rated, Json body, RequestMemory memory) {
+    private Json search(Json rated, Json body) {
         Optional<String> id = rated.find("template_id").map(Json::asText);
         if (id.isEmpty()) {
             return rated.required("request");
@@ -126,7 +125,7 @@ final class RankEvalEndpoint implements RestEndpoint {
                 .findFirst()
                 .orElseThrow(() -> rated.invalid("no such template [" + id.get() + "]"))
                 .required("template");
-        return templates.render(template.with("params", rated.required("params")), memory);
+        return templates.render(template.with("params", rated.required("params")));
     }
 
     private static void write(Evaluation evaluation, RankMetric metric, JsonGenerator json) {

@@ -62,7 +62,7 @@ class SearchEndpoint implements RestEndpoint {
     }
 
     private RestResponse searchTemplate(RestRequest request) {
-        return search(request, templates.render(request.json(), request.memory()), true);
+        return search(request, templates.render(request.json()), true);
     }
 
     private RestResponse search(RestRequest request, @Nullable Json body, boolean isTemplate) {

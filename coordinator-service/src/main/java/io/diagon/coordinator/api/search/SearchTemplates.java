@@ -11,7 +11,6 @@ import io.diagon.dsl.ScriptParser;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.dsl.template.Template;
-import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.script.Script;
 import io.diagon.script.ScriptThreads;
 import io.diagon.script.Scripts;
@@ -38,17 +37,16 @@ final class SearchTemplates implements RestEndpoint {
     private RestResponse show(RestRequest request) {
         Json body =
                 request.hasVariable("id") ? request.json().with("id", Json.of(request.variable("id"))) : request.json();
-        ByteString search = render(body, request.memory()).toBytes();
+        ByteString search = render(body).toBytes();
         return RestResponse.object(json -> RawJson.write(json.writeName("template_output"), search));
     }
 
     /** Returns the body of the search. Blocks. */
-    Json render(Json request, RequestMemory memory) {
+    Json render(Json request) {
         Script script = ScriptParser.template(
                 request.with("explain", null).with("profile", null).with("search_pipeline", null));
         Json search = threads.call(_ -> Json.parse(
-                ByteString.copyFromUtf8(Template.of(script, watcher.current()).render(Scripts.params(script)::get)),
-                memory));
+                ByteString.copyFromUtf8(Template.of(script, watcher.current()).render(Scripts.params(script)::get))));
         for (String option : List.of("explain", "profile", "search_pipeline")) {
             if (request.members().containsKey(option)) {
                 search = search.with(option, request.required(option));

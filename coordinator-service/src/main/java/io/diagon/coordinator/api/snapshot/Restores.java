@@ -19,6 +19,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.IndexNames;
 import io.diagon.index.Wildcards;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.GlobalState;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -281,6 +282,7 @@ public final class Restores {
 
         String pattern = body.required(prefix + "pattern").asText();
         String replacement = body.required(prefix + "replacement").asText();
+        RequestScope.current().preferWorker();
         try {
             if (pattern.length() + replacement.length() > MAX_RENAME_LENGTH) {
                 throw new IllegalArgumentException("it takes too long");

@@ -53,7 +53,7 @@ final class RemoteTables implements AutoCloseable {
         boolean isLenient =
                 all.stream().anyMatch(index -> IndexSettings.LENIENT_QUERY_STRINGS.in(index.getSettingsMap()));
         FieldCatalog fields = new FieldCatalog(() -> Lists.transform(all, IndexMetadata::getMapping));
-        return QueryParser.parse(json, new QueryContext(fields, System.currentTimeMillis(), isLenient, query.memory()));
+        return QueryParser.parse(json, new QueryContext(fields, System.currentTimeMillis(), isLenient));
     }
 
     /** @param scroll its keep-alive; null: the search is no scroll */

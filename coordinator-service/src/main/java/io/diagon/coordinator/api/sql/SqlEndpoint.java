@@ -180,7 +180,7 @@ final class SqlEndpoint implements RestEndpoint {
             if (!enabled.in(settings)) {
                 throw invalid("the language is disabled by the setting [" + enabled.name() + "]");
             }
-            Request parsed = Request.parse(language, request.json(), request.memory());
+            Request parsed = Request.parse(language, request.json());
             if (parsed.fetchSize() > 0) {
                 stats.countCursor(language);
             }

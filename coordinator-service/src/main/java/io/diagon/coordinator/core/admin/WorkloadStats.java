@@ -2,6 +2,7 @@ package io.diagon.coordinator.core.admin;
 
 import com.google.common.collect.Maps;
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.StateSize;
 import io.diagon.coordinator.core.access.resources.ResourceKind;
 import io.diagon.coordinator.core.access.resources.WorkloadGroup;
 import io.diagon.coordinator.core.cluster.CoordinatorClient;
@@ -10,7 +11,6 @@ import io.diagon.dsl.json.Json;
 import io.diagon.memory.CurrentUser;
 import io.diagon.memory.Ledger;
 import io.diagon.memory.Sender;
-import io.diagon.memory.StateSize;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.shard.WorkloadUsage;

@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.ExecutionException;
@@ -168,7 +169,8 @@ public final class Embeddings implements TextEmbedder, AutoCloseable {
             return task.get();
         } catch (ExecutionException failed) {
             failures.increment();
-            throw failed.getCause() instanceof SearchException failure
+            throw RequestScope.current().explain(Objects.requireNonNull(failed.getCause()))
+                            instanceof SearchException failure
                     ? failure
                     : new SearchException(ErrorCode.INTERNAL, "the model failed", failed);
         } catch (CancellationException closed) {

@@ -7,7 +7,6 @@ import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.dsl.query.QueryParser;
 import io.diagon.error.SearchException;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.AliasMetadata;
 import io.diagon.protocol.mapping.IndexMapping;
 import java.util.List;
@@ -108,10 +107,9 @@ public final class AliasJson {
         if (metadata.getFilter().isEmpty()) {
             return;
         }
-        QueryContext context = new QueryContext(
-                new FieldCatalog(() -> List.of(mapping)), System.currentTimeMillis(), MemoryAccount.ofDefinition());
+        QueryContext context = new QueryContext(new FieldCatalog(() -> List.of(mapping)), System.currentTimeMillis());
         try {
-            QueryParser.parse(Json.parse(metadata.getFilter(), context.memory()), context);
+            QueryParser.parse(Json.parseDefinition(metadata.getFilter()), context);
         } catch (SearchException failure) {
             throw SearchException.invalid("failed to parse filter for alias [" + alias + "]", failure);
         }

@@ -141,8 +141,7 @@ public final class ClusterParts {
                                 own.lenientQueryStrings(),
                                 own.state(),
                                 own.vectors(),
-                                SentLookups.of(request, own.documents()),
-                                own.memory()));
+                                SentLookups.of(request, own.documents())));
             }
             if (request.hasStatistics()) {
                 body.getShardBuilder().setStatistics(request.getStatistics());

@@ -161,7 +161,7 @@ public final class CrossClusterSearches {
         RemoteRequest.Builder all = request.toBuilder()
                 .setNowMillis(own.body().getShard().getNowMillis())
                 .removeParameters("search_type");
-        SentLookups.addTo(all, client, searches.lookups(own.access(), own.memory()), state, own.memory());
+        SentLookups.addTo(all, client, searches.lookups(own.access(), own.memory()), state);
         if (own.options().pipeline().isNamed()) {
             StoredCode pipeline = own.options().pipeline().find(state, List.of());
             all.setPipeline(pipeline == null ? ByteString.EMPTY : pipeline.getDefinition());

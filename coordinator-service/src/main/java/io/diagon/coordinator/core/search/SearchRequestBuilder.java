@@ -99,8 +99,8 @@ final class SearchRequestBuilder {
             names.add(each.index().getName());
         }
         IndexedDocuments documents = lookups(access, caller.memory(), names);
-        QueryContext context = new QueryContext(
-                fields, nowMillis, lenientQueryStrings, now, vectors(indices), documents, caller.memory());
+        QueryContext context =
+                new QueryContext(fields, nowMillis, lenientQueryStrings, now, vectors(indices), documents);
         SearchBody.Builder search = SearchBodyParser.defaults(nowMillis);
         search.setTimeoutMillis(
                 Math.max(0, ClusterSettings.SEARCH_TIMEOUT.in(now.settings()).toMillis()));
@@ -202,7 +202,7 @@ final class SearchRequestBuilder {
     private static List<Query> filters(ResolvedIndex index, QueryContext context) {
         List<Query> filters = new ArrayList<>(index.aliasFilters().size());
         for (ByteString filter : index.aliasFilters()) {
-            filters.add(QueryParser.parse(Json.parse(filter, context.memory()), context));
+            filters.add(QueryParser.parse(Json.parse(filter), context));
         }
         return filters;
     }

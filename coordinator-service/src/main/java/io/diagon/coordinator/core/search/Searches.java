@@ -18,7 +18,6 @@ import io.diagon.coordinator.core.search.phase.SearchPhases;
 import io.diagon.coordinator.core.tasks.SearchTasks;
 import io.diagon.coordinator.core.tasks.Task;
 import io.diagon.dsl.IndexedDocuments;
-import io.diagon.dsl.reduce.pipeline.PipelineReducer;
 import io.diagon.dsl.search.SearchBodyParser;
 import io.diagon.memory.RequestMemory;
 import io.diagon.memory.RequestScope;
@@ -99,10 +98,8 @@ public final class Searches {
         SearchRequest search = requests.build(caller, indices, source, options);
         SearchBody body = search.body();
         // Such a search would mostly move to the worker after its shards have answered.
-        if (RequestScope.current().isInFront()
-                && (body.getShard().getSize() > MAX_HITS_IN_FRONT
-                        || PipelineReducer.hasScripts(body.getAggregationsList()))) {
-            RequestScope.current().requireWorker();
+        if (body.getShard().getSize() > MAX_HITS_IN_FRONT) {
+            RequestScope.current().preferWorker();
         }
         return search;
     }

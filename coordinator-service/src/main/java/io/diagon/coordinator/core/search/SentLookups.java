@@ -9,7 +9,6 @@ import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.search.SearchBodyParser;
 import io.diagon.error.SearchException;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.remote.RemoteRequest;
 import java.lang.ref.Reference;
 import java.util.HashSet;
@@ -29,12 +28,7 @@ import org.jspecify.annotations.Nullable;
 record SentLookups(IndexedDocuments own, BiFunction<String, Supplier<List<ByteString>>, List<ByteString>> sent)
         implements IndexedDocuments {
     /** Finds the lookups by parsing the search without mappings, and adds their documents to the request. */
-    static void addTo(
-            RemoteRequest.Builder request,
-            SearchSource search,
-            IndexedDocuments local,
-            ClusterState state,
-            MemoryAccount memory) {
+    static void addTo(RemoteRequest.Builder request, SearchSource search, IndexedDocuments local, ClusterState state) {
         Set<String> wanted = new HashSet<>();
         SentLookups recorder = new SentLookups(local, (key, read) -> {
             if (wanted.add(key)) {
@@ -51,7 +45,7 @@ record SentLookups(IndexedDocuments own, BiFunction<String, Supplier<List<ByteSt
             search.writeTo(
                     SearchBodyParser.defaults(now),
                     new QueryContext(
-                            new FieldCatalog(List::of), now, true, state, (_, _) -> new float[] {1}, recorder, memory));
+                            new FieldCatalog(List::of), now, true, state, (_, _) -> new float[] {1}, recorder));
         } catch (SearchException failure) {
             // Only the clusters with the mappings can judge the other errors.
             if (wanted.size() > request.getLookupsCount()) {

@@ -74,9 +74,7 @@ public final class SourceFiltering {
         void spend(long steps) {
             spent += Math.max(1, steps);
             if (spent > limitOnEventLoop) {
-                if (RequestScope.current().isInFront()) {
-                    RequestScope.current().requireWorker();
-                }
+                RequestScope.current().preferWorker();
                 EventLoops.requireOtherThread();
             }
             if (spent > limit) {

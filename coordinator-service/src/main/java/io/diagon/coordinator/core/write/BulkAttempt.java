@@ -14,7 +14,6 @@ import io.diagon.error.ConnectionLoss;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
-import io.diagon.memory.HeapArrays;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
@@ -283,7 +282,7 @@ final class BulkAttempt {
             return true;
         }
         try {
-            options.memory().add(HeapArrays.bytes(bytes), "<updated_sources>");
+            options.memory().add(bytes, "<updated_sources>");
         } catch (SearchException full) {
             outOfMemory = full;
             if (result.getOutcome() == WriteResult.Outcome.NOOP) {

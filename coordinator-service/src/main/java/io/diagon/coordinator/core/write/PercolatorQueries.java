@@ -78,8 +78,7 @@ final class PercolatorQueries {
                             lenientQueryStrings,
                             ClusterState.UNKNOWN,
                             VectorContext.NONE,
-                            lookups.apply(memory),
-                            memory));
+                            lookups.apply(memory)));
         } catch (SearchException invalid) {
             throw new SearchException(Failure.newBuilder()
                     .setCode(ErrorCode.MAPPER_PARSING.number())

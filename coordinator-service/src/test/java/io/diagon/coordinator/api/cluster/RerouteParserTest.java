@@ -8,7 +8,6 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.ClusterStateMessage;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
@@ -29,9 +28,7 @@ class RerouteParserTest {
 
     private static List<Step> parse(String commands) {
         String body = "{\"commands\": [" + commands + "]}";
-        return RerouteParser.parse(
-                Json.parse(ByteString.copyFrom(body.getBytes(StandardCharsets.UTF_8)), MemoryAccount.ofDefinition()),
-                STATE);
+        return RerouteParser.parse(Json.parse(ByteString.copyFrom(body.getBytes(StandardCharsets.UTF_8))), STATE);
     }
 
     private static void assertRejected(String commands, ErrorCode code, String reason) {

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.json.Json;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.snapshot.Snapshot;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -56,8 +55,7 @@ class SnapshotPolicyTest {
     void aCronScheduleFollowsItsTimeZone() {
         Schedule nightly = Schedule.parse(Json.parse(
                 ByteString.copyFrom("{\"cron\": {\"expression\": \"0 3 * * *\", \"timezone\": \"Europe/Berlin\"}}"
-                        .getBytes(StandardCharsets.UTF_8)),
-                MemoryAccount.ofDefinition()));
+                        .getBytes(StandardCharsets.UTF_8))));
         assertThat(Instant.ofEpochMilli(
                         nightly.next(Instant.parse("2026-07-01T01:00:00Z").toEpochMilli())))
                 .isEqualTo("2026-07-02T01:00:00Z");

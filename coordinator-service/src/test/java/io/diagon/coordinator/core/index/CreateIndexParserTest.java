@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.json.Json;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.CreateIndexCommand;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
@@ -82,9 +81,6 @@ class CreateIndexParserTest {
 
     private static CreateIndexCommand.Builder create(String body) {
         return CreateIndexParser.parse(
-                "index",
-                Json.parse(
-                        ByteString.copyFrom(body.replace('\'', '"').getBytes(StandardCharsets.UTF_8)),
-                        MemoryAccount.upTo(Long.MAX_VALUE)));
+                "index", Json.parse(ByteString.copyFrom(body.replace('\'', '"').getBytes(StandardCharsets.UTF_8))));
     }
 }

@@ -7,11 +7,13 @@ import io.diagon.dsl.aggregation.type.AggregationType;
 import io.diagon.dsl.declaration.Place;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.reduce.OrderPaths;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.BucketOrder;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -59,6 +61,12 @@ public final class AggregationParser {
                     Stream.concat(Metrics.ofShards().stream(), Metrics.pipelines().stream())
                             .map(Metric::type))
             .collect(Collectors.toUnmodifiableMap(AggregationType::name, type -> type));
+
+    /** Their reduces take time in proportion to their buckets. Every other type moves its request to the worker. */
+    private static final Set<String> OF_FRONT = Set.of("""
+            auto_date_histogram avg cardinality composite date_histogram date_range extended_stats filter filters
+            global histogram max min missing multi_terms nested percentiles range reverse_nested stats sum terms
+            top_hits value_count weighted_avg""".split("\\s"));
 
     private AggregationParser() {}
 
@@ -138,6 +146,9 @@ public final class AggregationParser {
         if (!value.isObject()) {
             throw value.malformed("Expected [START_OBJECT] under [" + type + "], but got a ["
                     + value.kind().token() + "] in [" + name + "]");
+        }
+        if (!OF_FRONT.contains(type)) {
+            RequestScope.current().preferWorker();
         }
         declared.parser().accept(value, new Place(type, aggregation, context));
     }

@@ -59,9 +59,19 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
     private static final String LONG_RANGE = "long (" + Long.MIN_VALUE + " - " + Long.MAX_VALUE + ")";
     private static final BigInteger UNSIGNED_LIMIT = BigInteger.ONE.shiftLeft(64);
 
-    /** Throws CIRCUIT_BREAKING if the tree takes more memory than the account allows. */
+    /** A large tree moves its request to the worker. */
+    public static Json parse(ByteString json) {
+        return parse(json, MemoryAccount.ofScope());
+    }
+
+    /** For a body or a document. Throws CIRCUIT_BREAKING if the tree takes more memory than the account allows. */
     public static Json parse(ByteString body, MemoryAccount memory) {
         return new JsonReader(memory).read(body);
+    }
+
+    /** For stored JSON that the front also reads outside of requests. A large tree fails with CIRCUIT_BREAKING. */
+    public static Json parseDefinition(ByteString json) {
+        return parse(json, MemoryAccount.ofDefinition());
     }
 
     /** Reads the value at the current token. The caller bounds its size and depth. */

@@ -3,7 +3,6 @@ package io.diagon.dsl.json;
 import com.google.protobuf.ByteString;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.memory.HeapArrays;
 import io.diagon.memory.MemoryAccount;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -46,7 +45,7 @@ final class JsonReader {
     }
 
     Json read(ByteString body) {
-        account(HeapArrays.parserBytes(body.size()));
+
         try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), body.newInput())) {
             if (parser.nextToken() == null) {
                 throw new SearchException(ErrorCode.PARSING, "request body is required");

@@ -88,7 +88,7 @@ final class GeoShapeQueries {
         if (source == null) {
             throw indexed.invalid("Shape with ID [" + id + "] not found");
         }
-        Json value = Json.parse(source, context.memory());
+        Json value = Json.parse(source);
         for (String name : path.split("\\.", -1)) {
             value = value.members().get(name);
             if (value == null) {

@@ -9,10 +9,12 @@ import io.diagon.dsl.json.Json;
 import io.diagon.dsl.querystring.QueryStringQueries;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.query.Query;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -58,6 +60,13 @@ public final class QueryParser {
             .flatMap(List::stream)
             .collect(Collectors.toUnmodifiableMap(QueryType::name, type -> type));
 
+    /** Their parsers only copy values, or count their work. Every other type moves its request to the worker. */
+    private static final Set<String> OF_FRONT = Set.of("""
+            bool boosting combined_fields constant_score dis_max distance_feature exists function_score fuzzy
+            geo_bounding_box geo_distance has_child has_parent hybrid ids knn match match_all match_bool_prefix
+            match_none match_phrase match_phrase_prefix multi_match nested parent_id prefix query_string range
+            rank_feature regexp script script_score simple_query_string term terms terms_set wildcard""".split("\\s"));
+
     private QueryParser() {}
 
     /** In the order of their names. */
@@ -90,6 +99,9 @@ public final class QueryParser {
         if (body.members().size() > 1) {
             throw body.malformed("[" + name + "] malformed query, expected [END_OBJECT] but found [FIELD_NAME]");
         }
+        if (!OF_FRONT.contains(name)) {
+            RequestScope.current().preferWorker();
+        }
         return type.parse(clause, context);
     }
 
@@ -115,7 +127,7 @@ public final class QueryParser {
         } catch (IllegalArgumentException malformed) {
             throw encoded.malformed("[wrapper] query is not Base64");
         }
-        return parseNested(Json.parse(ByteString.copyFrom(json), context.memory()), context);
+        return parseNested(Json.parse(ByteString.copyFrom(json)), context);
     }
 
     /** Calls {@link #parseNested}. A parsing error also names the object and the member, as in OpenSearch. */

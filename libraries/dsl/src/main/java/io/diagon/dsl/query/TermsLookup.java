@@ -51,8 +51,7 @@ final class TermsLookup {
         if (query != null) {
             return context.documents().search(lookup.textOr("index", ""), query).stream()
                     .filter(source -> !source.isEmpty())
-                    .flatMap(
-                            source -> Json.parse(source, context.memory()).valuesAt(lookup.textOr("path", "")).stream())
+                    .flatMap(source -> Json.parse(source).valuesAt(lookup.textOr("path", "")).stream())
                     .toList();
         }
         IndexedDocuments.Reference document = new IndexedDocuments.Reference(
@@ -62,7 +61,7 @@ final class TermsLookup {
                 : context.documents().read(document);
         return source == null || source.isEmpty()
                 ? List.of()
-                : Json.parse(source, context.memory()).valuesAt(lookup.textOr("path", ""));
+                : Json.parse(source).valuesAt(lookup.textOr("path", ""));
     }
 
     private static SearchException malformed(Json value, String problem) {

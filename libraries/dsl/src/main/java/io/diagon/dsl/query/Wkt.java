@@ -1,6 +1,7 @@
 package io.diagon.dsl.query;
 
 import io.diagon.dsl.json.Json;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.query.Geometry;
 import java.io.IOException;
 import java.text.ParseException;
@@ -31,6 +32,7 @@ final class Wkt {
 
     /** Returns null for an empty shape, such as {@code POINT EMPTY}. */
     static @Nullable Geometry parse(Json text, boolean coerce) {
+        RequestScope.current().preferWorker();
         checkBounds(text);
         String plain = INNER_POINT.matcher(text.text()).replaceAll(" $1").replaceAll("(?i)envelope", "BBOX");
         try {

@@ -2,8 +2,8 @@ package io.diagon.dsl.querystring;
 
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.Queries;
+import io.diagon.dsl.QueryContext;
 import io.diagon.index.Wildcards;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.common.Value;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.query.ExistsQuery;
@@ -23,12 +23,12 @@ final class FieldQueries {
 
     private final QueryStringOptions options;
     private final FieldCatalog catalog;
-    private final MemoryAccount memory;
+    private final QueryContext context;
 
-    FieldQueries(QueryStringOptions options, FieldCatalog catalog, MemoryAccount memory) {
-        this.memory = memory.inSteps();
+    FieldQueries(QueryStringOptions options, QueryContext context) {
+        this.context = context;
         this.options = options;
-        this.catalog = catalog;
+        this.catalog = context.fields();
     }
 
     Query match(@Nullable String field, String text) {
@@ -136,8 +136,8 @@ final class FieldQueries {
         return query;
     }
 
-    /** Pays for a clause and for more bytes. */
+    /** Counts a clause and more bytes. */
     void charge(long bytes) {
-        memory.add(CLAUSE_BYTES + bytes, "<query_string>");
+        context.expand(CLAUSE_BYTES + bytes);
     }
 }

@@ -11,6 +11,7 @@ import io.diagon.dsl.declaration.QueryType;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.query.QueryStringQuery;
 import io.diagon.settings.RequestSettings;
@@ -30,6 +31,9 @@ public final class QueryStringQueries {
 
     /** A group takes three nested messages, and a protobuf reader accepts a hundred. */
     private static final int MAX_DEPTH = 25;
+
+    /** The front gives Lucene's grammar no longer text of a search. */
+    private static final int SHORT_LENGTH = 2048;
 
     private static final String EXAMPLE = "{'query': 't1 nwe~1'}";
 
@@ -64,8 +68,7 @@ public final class QueryStringQueries {
     }
 
     private static void simpleQueryString(QueryStringOptions options, Json body, Place place) {
-        FieldQueries fields = new FieldQueries(
-                options, place.context().fields(), place.context().memory());
+        FieldQueries fields = new FieldQueries(options, place.context());
         Set<SimpleQueryParser.Feature> features = body.find("flags")
                 .map(QueryStringQueries::features)
                 .orElseGet(() -> EnumSet.allOf(SimpleQueryParser.Feature.class));
@@ -128,7 +131,10 @@ public final class QueryStringQueries {
         if (query.trim().isEmpty()) {
             return Queries.matchNone();
         }
-        return new LuceneQueryParser(options, new FieldQueries(options, context.fields(), context.memory()))
+        if (query.length() > SHORT_LENGTH) {
+            RequestScope.current().preferWorker();
+        }
+        return new LuceneQueryParser(options, new FieldQueries(options, context))
                 .parseText(options.escapes() ? LuceneQueryParser.escape(query) : query);
     }
 

@@ -7,7 +7,6 @@ import io.diagon.dsl.ScriptParser;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.query.QueryParser;
 import io.diagon.dsl.template.Template;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.Collate;
 import io.diagon.protocol.search.PhraseSuggester;
@@ -38,9 +37,8 @@ public final class CollateParser {
         Json query = body.members().get("query");
         if (query != null) {
             Json params = body.members().get("params");
-            Map<String, @Nullable Object> model = params == null
-                    ? new HashMap<>()
-                    : JsonMaps.readObject(params.toBytes(), MemoryAccount.ofDefinition());
+            Map<String, @Nullable Object> model =
+                    params == null ? new HashMap<>() : JsonMaps.readObject(params.toBytes());
             model.put("suggestion", SUGGESTION);
             String rendered = Template.of(ScriptParser.template(query), state).render(model::get);
             suggester.setCollate(collate.addAllQuery(List.of(rendered.split(SUGGESTION, -1))));
@@ -58,9 +56,8 @@ public final class CollateParser {
     public static Query queryFor(String phrase, Collate collate, QueryContext context) {
         StringBuilder escaped = new StringBuilder();
         JsonStringEncoder.getInstance().quoteAsString(phrase, escaped);
-        long length = collate.getSerializedSize() + (long) escaped.length() * collate.getQueryCount();
-        context.memory().add(3 * length, "<collate>"); // the text, its bytes, and the query
+
         String query = String.join(escaped, collate.getQueryList());
-        return QueryParser.parseNested(Json.parse(ByteString.copyFromUtf8(query), context.memory()), context);
+        return QueryParser.parseNested(Json.parse(ByteString.copyFromUtf8(query)), context);
     }
 }

@@ -3,6 +3,7 @@ package io.diagon.dsl.template;
 import io.diagon.cluster.ClusterState;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.script.Script;
 import io.diagon.script.Scripts;
 import java.util.function.Function;
@@ -17,8 +18,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Values are looked up in maps and lists only: a template never calls a method of a value. Immutable.
  */
 public final class Template {
-    /** The longest text that a template may write. */
-    static final int MAX_LENGTH = 8 << 20;
 
     private final String source;
     private final @Nullable TemplatePart root;
@@ -30,6 +29,7 @@ public final class Template {
 
     /** Fails with SCRIPT if the template is malformed. A text without tags is a template too. */
     public static Template parse(String source) {
+        RequestScope.current().requireWorker();
         return new Template(source, source.contains("{{") ? new TemplateParser().parse(source) : null);
     }
 

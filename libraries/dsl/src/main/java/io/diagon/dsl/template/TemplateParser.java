@@ -14,7 +14,7 @@ import java.util.regex.Pattern;
 
 /**
  * Parses one template with mustache.java, and builds its {@link TemplatePart}s. The library would also render it, but
- * without limits, and it would call methods of values and read partial templates from files.
+ * it would call methods of values and read partial templates from files.
  */
 final class TemplateParser extends DefaultMustacheFactory {
     private static final int MAX_DEPTH = 100;
@@ -25,6 +25,7 @@ final class TemplateParser extends DefaultMustacheFactory {
     private TemplatePart last = new TemplatePart.Text("");
 
     TemplatePart parse(String source) {
+
         try {
             var _ = compile(new StringReader(source), "query-template");
             return last;

@@ -1,6 +1,7 @@
 package io.diagon.dsl.template;
 
 import com.google.protobuf.ByteString;
+import io.diagon.memory.RequestScope;
 import io.diagon.script.runtime.JsonMaps;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -14,18 +15,10 @@ import tools.jackson.core.io.JsonStringEncoder;
 sealed interface TemplatePart {
     void write(TemplateScope scope, StringBuilder out);
 
-    /** @throws io.diagon.error.SearchException if the output would be too long */
-    private static void append(CharSequence text, StringBuilder out) {
-        if (out.length() + (long) text.length() > Template.MAX_LENGTH) {
-            throw Template.invalid("the text of a template is longer than [" + Template.MAX_LENGTH + "] characters");
-        }
-        out.append(text);
-    }
-
     record Text(String text) implements TemplatePart {
         @Override
         public void write(TemplateScope scope, StringBuilder out) {
-            append(text, out);
+            out.append(text);
         }
     }
 
@@ -40,9 +33,9 @@ sealed interface TemplatePart {
             if (escapes && !(value instanceof Number)) {
                 StringBuilder escaped = new StringBuilder(text.length() + 8);
                 JsonStringEncoder.getInstance().quoteAsString(text, escaped);
-                append(escaped, out);
+                out.append(escaped);
             } else {
-                append(text, out);
+                out.append(text);
             }
         }
 
@@ -75,7 +68,7 @@ sealed interface TemplatePart {
     record Sequence(List<TemplatePart> parts) implements TemplatePart {
         @Override
         public void write(TemplateScope scope, StringBuilder out) {
-            scope.count(parts.size() + 1);
+            RequestScope.current().checkCancelled();
             parts.forEach(part -> part.write(scope, out));
         }
     }
@@ -109,9 +102,9 @@ sealed interface TemplatePart {
             Object value = scope.find(path);
             if (value instanceof Map || value instanceof List) {
                 ByteString json = JsonMaps.write(value, 256);
-                append(json.toStringUtf8(), out);
+                out.append(json.toStringUtf8());
             } else if (value != null) {
-                append(value.toString(), out);
+                out.append(value.toString());
             }
         }
     }
@@ -124,11 +117,11 @@ sealed interface TemplatePart {
             if (value instanceof List<?> list) {
                 Iterator<?> elements = list.iterator();
                 while (elements.hasNext()) {
-                    append(String.valueOf(elements.next()), out);
-                    append(elements.hasNext() ? delimiter : "", out);
+                    out.append(String.valueOf(elements.next()));
+                    out.append(elements.hasNext() ? delimiter : "");
                 }
             } else if (value != null) {
-                append(value.toString(), out);
+                out.append(value.toString());
             }
         }
     }
@@ -139,7 +132,7 @@ sealed interface TemplatePart {
         public void write(TemplateScope scope, StringBuilder out) {
             StringBuilder text = new StringBuilder();
             body.write(scope, text);
-            append(URLEncoder.encode(text.toString(), StandardCharsets.UTF_8), out);
+            out.append(URLEncoder.encode(text.toString(), StandardCharsets.UTF_8));
         }
     }
 }

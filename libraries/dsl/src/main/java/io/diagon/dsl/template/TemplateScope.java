@@ -2,7 +2,6 @@ package io.diagon.dsl.template;
 
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -11,40 +10,25 @@ import org.jspecify.annotations.Nullable;
  * model.
  */
 final class TemplateScope {
-    /** Sections over lists within each other repeat very often, even if they write nothing. */
-    private static final int MAX_PARTS = 1_000_000;
 
     private final Function<String, @Nullable Object> model;
     private final @Nullable TemplateScope outer;
     private final @Nullable Object value;
-    /** How many parts were written. All scopes of a template share it. */
-    private final AtomicInteger parts;
 
     TemplateScope(Function<String, @Nullable Object> model) {
-        this(model, null, null, new AtomicInteger());
+        this(model, null, null);
     }
 
     private TemplateScope(
-            Function<String, @Nullable Object> model,
-            @Nullable TemplateScope outer,
-            @Nullable Object value,
-            AtomicInteger parts) {
-        this.parts = parts;
+            Function<String, @Nullable Object> model, @Nullable TemplateScope outer, @Nullable Object value) {
         this.model = model;
         this.outer = outer;
         this.value = value;
     }
 
-    /** Called before parts are written. */
-    void count(int written) {
-        if (parts.addAndGet(written) > MAX_PARTS) {
-            throw Template.invalid("the sections of a template repeat more than [" + MAX_PARTS + "] parts");
-        }
-    }
-
     /** The scope of a section for this value. */
     TemplateScope with(Object inner) {
-        return new TemplateScope(model, this, inner, parts);
+        return new TemplateScope(model, this, inner);
     }
 
     /** @param path the elements of a name such as {@code user.names.0}; none for the value of the section itself */

@@ -9,7 +9,6 @@ import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
@@ -107,13 +106,9 @@ class QueryParserTest {
                 .addProperties(field("title", FieldType.TEXT))
                 .addProperties(field("tag", FieldType.KEYWORD))
                 .build();
-        QueryContext context =
-                new QueryContext(new FieldCatalog(() -> List.of(mapping)), 0, MemoryAccount.ofDefinition());
+        QueryContext context = new QueryContext(new FieldCatalog(() -> List.of(mapping)), 0);
         return QueryParser.parseNested(
-                Json.parse(
-                        ByteString.copyFrom(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8)),
-                        MemoryAccount.ofDefinition()),
-                context);
+                Json.parse(ByteString.copyFrom(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8))), context);
     }
 
     private static void assertRejected(String json, ErrorCode code, String reason) {

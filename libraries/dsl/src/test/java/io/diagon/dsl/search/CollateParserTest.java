@@ -8,7 +8,6 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.json.Json;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.PhraseSuggester;
 import java.nio.charset.StandardCharsets;
@@ -32,10 +31,8 @@ class CollateParserTest {
         PhraseSuggester suggester = parse("{\"query\": " + query
                 + ", \"params\": {\"field\": \"f\", \"x\": \"5\\\"\", \"missing\": null, "
                 + "\"suggestion\": \"ignored\"}}");
-        Query parsed = CollateParser.queryFor(
-                phrase,
-                suggester.getCollate(),
-                new QueryContext(new FieldCatalog(List::of), 0, MemoryAccount.ofDefinition()));
+        Query parsed =
+                CollateParser.queryFor(phrase, suggester.getCollate(), new QueryContext(new FieldCatalog(List::of), 0));
         assertThat(parsed.getTerm().getField()).isEqualTo("f");
         return parsed.getTerm().getValue().getStringValue();
     }
@@ -65,7 +62,7 @@ class CollateParserTest {
     private static PhraseSuggester parse(String collate) {
         PhraseSuggester.Builder suggester = PhraseSuggester.newBuilder();
         CollateParser.parse(
-                Json.parse(ByteString.copyFrom(collate.getBytes(StandardCharsets.UTF_8)), MemoryAccount.ofDefinition()),
+                Json.parse(ByteString.copyFrom(collate.getBytes(StandardCharsets.UTF_8))),
                 suggester,
                 ClusterState.UNKNOWN);
         return suggester.build();

@@ -8,7 +8,6 @@ import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
@@ -49,9 +48,7 @@ class SearchAfterParserTest {
         IndexMapping mapping = IndexMapping.newBuilder()
                 .addProperties(FieldMapping.newBuilder().setName("big").setType(FieldType.UNSIGNED_LONG))
                 .build();
-        Json values = Json.parse(
-                ByteString.copyFrom(("[" + value + "]").getBytes(StandardCharsets.UTF_8)),
-                MemoryAccount.ofDefinition());
+        Json values = Json.parse(ByteString.copyFrom(("[" + value + "]").getBytes(StandardCharsets.UTF_8)));
         SortField sort = SortField.newBuilder().setField("big").build();
         return SearchAfterParser.parse(values, List.of(sort), new FieldCatalog(() -> List.of(mapping)))
                 .get(0);

@@ -33,15 +33,6 @@ class TemplateTest {
         assertThat(Template.parse(template).render(MODEL::get)).isEqualTo(expected);
     }
 
-    /** Ten lists of ten elements within each other have ten billion combinations. */
-    @Test
-    void sectionsAreBounded() {
-        Map<String, Object> model = Map.of("l", List.of(1, 2, 3, 4, 5, 6, 7, 8, 9, 10));
-        Template template = Template.parse("{{#l}}".repeat(10) + "{{/l}}".repeat(10));
-
-        assertThatThrownBy(() -> template.render(model::get)).hasMessageContaining("repeat more than [1000000] parts");
-    }
-
     @Test
     void malformedTemplatesAreRejected() {
         for (String template : List.of(

@@ -4,7 +4,6 @@ import static io.diagon.error.SearchException.invalid;
 
 import io.diagon.error.SearchException;
 import io.diagon.script.runtime.JsonMaps;
-import io.diagon.script.sandbox.Sandbox;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
@@ -13,21 +12,15 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /** A document on its way through pipelines. Used by one thread. */
 public final class IngestDocument {
-    /** Without a limit, a few processors that copy a field into itself would fill the memory. */
-    private static final long MAX_ADDED_CHARACTERS = Sandbox.MAX_BYTES;
-
-    private static final long MAX_SECONDS = 60;
 
     private final Map<String, @Nullable Object> fields;
     private final Map<String, @Nullable Object> ingest;
     private final List<String> pipelines = new ArrayList<>();
-    private final long start = System.nanoTime();
-    private long addedCharacters;
+
     private boolean isDropped;
 
     private IngestDocument(Map<String, @Nullable Object> fields, Map<String, @Nullable Object> ingest) {
@@ -42,7 +35,7 @@ public final class IngestDocument {
         return new IngestDocument(fields, ingest);
     }
 
-    /** Deeply copies the fields and the ingest metadata, but not the drop flag, pipelines or used limits. */
+    /** Deeply copies the fields and the ingest metadata, but not the drop flag or the pipelines. */
     public IngestDocument copy() {
         return new IngestDocument(Values.copy(fields), Values.copy(ingest));
     }
@@ -79,21 +72,6 @@ public final class IngestDocument {
     /** Whether the document is not to be indexed. No further processor runs. */
     public boolean isDropped() {
         return isDropped;
-    }
-
-    /** Called before each processor, because processors within {@code foreach} may run very often. */
-    public void requireTime(long now) {
-        if (now - start > TimeUnit.SECONDS.toNanos(MAX_SECONDS)) {
-            throw invalid("processors took longer than [" + MAX_SECONDS + "s] for the document");
-        }
-    }
-
-    /** Called before a processor adds a value that may be longer than what it was made of. */
-    public void reserve(long characters) {
-        addedCharacters += characters;
-        if (addedCharacters > MAX_ADDED_CHARACTERS) {
-            throw invalid("processors added more than [" + MAX_ADDED_CHARACTERS + "] characters to the document");
-        }
     }
 
     /** The value of a field. Fails if the field does not exist. */

@@ -4,6 +4,7 @@ import io.diagon.error.SearchException;
 import io.diagon.ingest.document.Values;
 import io.diagon.ingest.pipeline.ProcessorStep.Condition;
 import io.diagon.memory.MemoryAccount;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.script.Script;
 import io.diagon.script.Scripts;
 import io.diagon.script.runtime.JsonMaps;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param factories by type of processor
  */
 public record PipelineParser(Map<String, Operation.Factory> factories, Scripts scripts) {
-    /** The heap of a parsed pipeline. Short definitions can compile to large processors. */
+    /** The heap of a parsed pipeline. It outlives its request, so the supervisor could blame nobody for it. */
     private static final long MAX_BYTES = 32 << 20;
 
     private static final int PROCESSOR_BYTES = 1024;
@@ -26,6 +27,7 @@ public record PipelineParser(Map<String, Operation.Factory> factories, Scripts s
 
     /** Builds all processors. A missing or unknown option fails with PARSE. */
     public Pipeline parse(String id, Map<String, @Nullable Object> definition, OperationStats stats) {
+        RequestScope.current().requireWorker();
         MemoryAccount memory = MemoryAccount.upTo(MAX_BYTES);
         ProcessorOptions options = new ProcessorOptions(null, null, definition);
         var _ = options.optionalText("description");

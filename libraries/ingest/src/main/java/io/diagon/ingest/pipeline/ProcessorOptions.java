@@ -193,7 +193,7 @@ public final class ProcessorOptions {
         Map<String, @Nullable Object> script = new LinkedHashMap<>(values);
         script.keySet().retainAll(Set.of("id", "source", "inline", "lang", "params", "options"));
         values.keySet().removeAll(script.keySet());
-        return ScriptParser.script(Json.parse(JsonMaps.write(script), MemoryAccount.ofDefinition()), context);
+        return ScriptParser.script(Json.parse(JsonMaps.write(script)), context);
     }
 
     /** The name of a field that may be a template. */

@@ -4,6 +4,7 @@ import static io.diagon.error.SearchException.invalid;
 
 import io.diagon.error.SearchException;
 import io.diagon.ingest.document.IngestDocument;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.script.Script;
 import io.diagon.script.Scripts;
 import io.diagon.script.runtime.PlainValues;
@@ -64,11 +65,12 @@ public record ProcessorStep(
     }
 
     private void execute(IngestDocument document, @Nullable ProcessorTrace trace) {
+        RequestScope.current().checkCancelled();
         long start = System.nanoTime();
         boolean hasFailed = true;
         stats.start();
         try {
-            document.requireTime(start);
+
             if (operation instanceof PipelineCall call) {
                 call.run(document, trace, this);
             } else {

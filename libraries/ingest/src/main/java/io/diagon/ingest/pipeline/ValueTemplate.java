@@ -41,9 +41,7 @@ public sealed interface ValueTemplate {
     record TextTemplate(Template template) implements ValueTemplate {
         @Override
         public String render(IngestDocument document) {
-            String text = template.render(document::find);
-            document.reserve(text.length());
-            return text;
+            return template.render(document::find);
         }
     }
 

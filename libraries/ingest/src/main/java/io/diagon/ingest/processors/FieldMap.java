@@ -11,8 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The option {@code field_map}. It may be nested like the document, and a target is beside its source. */
 final class FieldMap {
-    /** A match costs as much as a short member. That bounds many targets in many objects. */
-    private static final int MATCH_CHARACTERS = 32;
 
     /** @param path of the source field */
     private record Target(List<String> path, String name) {}
@@ -53,9 +51,8 @@ final class FieldMap {
     List<Match> find(IngestDocument document) {
         List<Match> matches = new ArrayList<>();
         for (Target target : targets) {
-            int before = matches.size();
+
             find(document.fields(), target.path, target.name, matches);
-            document.reserve((long) MATCH_CHARACTERS * (matches.size() - before));
         }
         return matches;
     }

@@ -88,7 +88,6 @@ final class FieldOperations {
                 throw invalid("target field [" + name + "] already exists");
             }
             Object value = document.get(from);
-            document.reserve(Values.length(value));
             document.set(to, Values.copy(value));
             if (removes) {
                 document.remove(from);

@@ -69,16 +69,16 @@ final class KeyValues implements Operation {
                 throw SearchException.invalid(
                         "field [" + path.text() + "] does not contain value_split [" + valueSeparator + "]");
             }
-            String key = strip(keyTrim, pair[0], document);
+            String key = strip(keyTrim, pair[0]);
             if (filter.test(key)) {
-                String value = strip(valueTrim, strip(brackets, pair[1], document), document);
+                String value = strip(valueTrim, strip(brackets, pair[1]));
                 add(FieldPath.parse(start + key), value, document);
             }
         }
     }
 
-    private static String strip(@Nullable Regex removed, String text, IngestDocument document) {
-        return removed == null ? text : removed.replaceAll(text, "", document);
+    private static String strip(@Nullable Regex removed, String text) {
+        return removed == null ? text : removed.replaceAll(text, "");
     }
 
     private static void add(FieldPath path, String value, IngestDocument document) {

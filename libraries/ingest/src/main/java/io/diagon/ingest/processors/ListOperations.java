@@ -54,7 +54,6 @@ final class ListOperations {
         String separator = options.text("separator");
         Field target = field.target(options);
         return field.onList("cannot join.", (document, list) -> {
-            document.reserve((long) separator.length() * list.size());
             document.set(
                     target.validPath(),
                     list.stream().map(ListOperations::joined).collect(Collectors.joining(separator)));

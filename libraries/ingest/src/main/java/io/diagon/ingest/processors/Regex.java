@@ -1,7 +1,5 @@
 package io.diagon.ingest.processors;
 
-import io.diagon.error.SearchException;
-import io.diagon.ingest.document.IngestDocument;
 import io.diagon.ingest.pipeline.ProcessorOptions;
 import io.diagon.script.sandbox.LimitedText;
 import io.diagon.script.sandbox.UserPatterns;
@@ -17,8 +15,6 @@ import java.util.regex.PatternSyntaxException;
  * for it.
  */
 public final class Regex {
-    /** A part takes 50 bytes of heap, however short it is. */
-    private static final int MAX_PARTS = 500_000;
 
     private static final int MAX_SHORT_LENGTH = 100;
     private static final String OPERATORS = "\\[](){}.*+?^$|";
@@ -49,31 +45,12 @@ public final class Regex {
 
     /** Like {@link String#split(String, int)}. */
     public String[] split(String text, int limit) {
-        if (text.length() > MAX_PARTS
-                && pattern.splitAsStream(limited(text))
-                        .skip(MAX_PARTS)
-                        .findFirst()
-                        .isPresent()) {
-            throw SearchException.invalid("the text has more than [" + MAX_PARTS + "] parts");
-        }
+
         return pattern.split(limited(text), limit);
     }
 
     /** Like {@link String#replaceAll}. */
-    String replaceAll(String text, String replacement, IngestDocument document) {
-        Matcher matcher = matcher(text);
-        if (!matcher.find()) {
-            return text;
-        }
-        StringBuilder out = new StringBuilder(text.length());
-        int reserved = 0;
-        do {
-            matcher.appendReplacement(out, replacement);
-            if (out.length() - reserved > text.length()) {
-                document.reserve(out.length() - reserved);
-                reserved = out.length();
-            }
-        } while (matcher.find());
-        return matcher.appendTail(out).toString();
+    String replaceAll(String text, String replacement) {
+        return matcher(text).replaceAll(replacement);
     }
 }

@@ -5,6 +5,7 @@ import io.diagon.error.SearchException;
 import io.diagon.ingest.document.IngestDocument;
 import io.diagon.ingest.pipeline.Operation;
 import io.diagon.ingest.pipeline.ProcessorOptions;
+import io.diagon.memory.RequestScope;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
@@ -32,8 +33,6 @@ import org.apache.lucene.analysis.tokenattributes.OffsetAttribute;
  */
 final class TextChunking implements Operation {
     private static final String BY_TOKENS = "fixed_token_length";
-    /** A chunk costs as much heap as so many further characters. */
-    private static final int CHUNK_CHARACTERS = 32;
     /** A search for the delimiter may compare it at each character of the text. */
     private static final int MAX_DELIMITER = 256;
 
@@ -157,7 +156,7 @@ final class TextChunking implements Operation {
         for (FieldMap.Match field : matches) {
             List<String> chunks = new ArrayList<>();
             for (String text : texts(field)) {
-                List<String> ofText = chunks(text, spare + 1, document);
+                List<String> ofText = chunks(text, spare + 1);
                 spare -= ofText.size() - 1;
                 chunks.addAll(ofText);
             }
@@ -183,9 +182,8 @@ final class TextChunking implements Operation {
         };
     }
 
-    private List<String> chunks(String text, int limit, IngestDocument document) {
-        document.requireTime(System.nanoTime());
-        document.reserve((long) Integer.BYTES * text.length()); // for the offsets of units, and chunks that overlap
+    private List<String> chunks(String text, int limit) {
+        RequestScope.current().checkCancelled();
         Units units = algorithm.units.apply(text);
         List<String> chunks = new ArrayList<>();
         boolean isLast = units.count == 0;
@@ -193,7 +191,6 @@ final class TextChunking implements Operation {
             isLast = chunks.size() + 1 >= limit || units.count - first <= algorithm.length;
             int start = first == 0 ? 0 : units.start.applyAsInt(first);
             int end = isLast ? text.length() : units.start.applyAsInt(first + algorithm.length);
-            document.reserve(CHUNK_CHARACTERS);
             if (start < end) {
                 chunks.add(text.substring(start, end));
             }

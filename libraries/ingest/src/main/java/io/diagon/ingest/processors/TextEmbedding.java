@@ -6,6 +6,7 @@ import io.diagon.index.SemanticFields;
 import io.diagon.ingest.document.IngestDocument;
 import io.diagon.ingest.pipeline.Operation;
 import io.diagon.ingest.pipeline.ProcessorOptions;
+import io.diagon.memory.RequestScope;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -14,8 +15,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The processor {@code text_embedding}. A list of texts becomes a list of objects with the member {@code knn}. */
 final class TextEmbedding implements Operation {
-    /** About the length of one value in JSON. */
-    private static final int VALUE_CHARACTERS = 12;
 
     private final TextEmbedder embeddings;
     private final String model;
@@ -34,22 +33,20 @@ final class TextEmbedding implements Operation {
         for (FieldMap.Match field : fields.find(document)) {
             if (field.value() instanceof List<?> texts) {
                 field.setTarget(new ArrayList<>(texts.stream()
-                        .map(text -> new HashMap<>(Map.of("knn", embed(text, field.name(), document))))
+                        .map(text -> new HashMap<>(Map.of("knn", embed(text, field.name()))))
                         .toList()));
             } else if (field.value() != null) {
-                field.setTarget(embed(field.value(), field.name(), document));
+                field.setTarget(embed(field.value(), field.name()));
             }
         }
     }
 
-    private List<Float> embed(@Nullable Object value, String field, IngestDocument document) {
+    private List<Float> embed(@Nullable Object value, String field) {
         if (!(value instanceof String text) || text.isBlank()) {
             throw SearchException.invalid(
                     "field [" + field + "] has a value that is not a string or is empty, cannot process it");
         }
-        document.requireTime(System.nanoTime());
-        List<Float> values = new ArrayList<>(Floats.asList(embeddings.ofText(model, text)));
-        document.reserve((long) VALUE_CHARACTERS * values.size());
-        return values;
+        RequestScope.current().checkCancelled();
+        return new ArrayList<>(Floats.asList(embeddings.ofText(model, text)));
     }
 }

@@ -4,7 +4,6 @@ import static io.diagon.error.SearchException.invalid;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.ingest.document.IngestDocument;
 import io.diagon.ingest.document.Values;
 import io.diagon.ingest.pipeline.Operation;
 import io.diagon.ingest.pipeline.ProcessorOptions;
@@ -17,7 +16,6 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.apache.lucene.analysis.charfilter.HTMLStripCharFilter;
 
@@ -71,24 +69,23 @@ final class TextOperations {
         String pattern = options.text("pattern");
         String replacement = options.text("replacement");
         Regex regex = new Regex("pattern", pattern, options);
-        return each(field, target, (text, document) -> regex.replaceAll(text, replacement, document));
+        return each(field, target, text -> regex.replaceAll(text, replacement));
     }
 
     private static Operation each(ProcessorOptions options, Function<String, Object> change) {
         Field field = Field.of(options);
-        return each(field, field.target(options), (text, document) -> change.apply(text));
+        return each(field, field.target(options), change);
     }
 
-    private static Operation each(Field field, Field target, BiFunction<String, IngestDocument, Object> change) {
+    private static Operation each(Field field, Field target, Function<String, Object> change) {
         return field.onValue(
                 "cannot process it.",
-                (document, value) -> document.set(target.validPath(), changed(field, value, change, document)));
+                (document, value) -> document.set(target.validPath(), changed(field, value, change)));
     }
 
-    private static Object changed(
-            Field field, Object value, BiFunction<String, IngestDocument, Object> change, IngestDocument document) {
+    private static Object changed(Field field, Object value, Function<String, Object> change) {
         if (!(value instanceof List<?> list)) {
-            return change.apply(field.cast(value, String.class), document);
+            return change.apply(field.cast(value, String.class));
         }
         List<Object> changed = new ArrayList<>(list.size());
         for (Object element : list) {
@@ -97,7 +94,7 @@ final class TextOperations {
                 throw invalid("value [" + element + "] of type [" + type + "] in list field [" + field.name()
                         + "] cannot be cast to [java.lang.String]");
             }
-            changed.add(change.apply(text, document));
+            changed.add(change.apply(text));
         }
         return changed;
     }

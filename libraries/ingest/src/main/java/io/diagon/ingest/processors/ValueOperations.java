@@ -10,7 +10,6 @@ import io.diagon.ingest.document.FieldPath;
 import io.diagon.ingest.pipeline.Operation;
 import io.diagon.ingest.pipeline.ProcessorOptions;
 import io.diagon.script.runtime.JsonMaps;
-import io.diagon.script.sandbox.Sandbox;
 import io.netty.util.NetUtil;
 import java.util.ArrayList;
 import java.util.List;
@@ -149,7 +148,7 @@ final class ValueOperations {
 
     private static @Nullable Object parse(@Nullable Object value) {
         try {
-            return value == null ? null : JsonMaps.read(ByteString.copyFromUtf8(value.toString()), Sandbox.account());
+            return value == null ? null : JsonMaps.read(ByteString.copyFromUtf8(value.toString()));
         } catch (SearchException malformed) {
             throw SearchException.causedBy(
                     malformed, ErrorCode.ILLEGAL_ARGUMENT, "the value is not valid JSON [" + value + "]");

@@ -3,7 +3,6 @@ package io.diagon.script.runtime;
 import com.google.protobuf.ByteString;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.memory.HeapArrays;
 import io.diagon.memory.MemoryAccount;
 import java.math.BigDecimal;
 import java.math.BigInteger;
@@ -57,6 +56,11 @@ public final class JsonMaps {
     private JsonMaps() {}
 
     /** Reads an object. Fails with PARSE if the JSON is something else or malformed. */
+    public static Map<String, @Nullable Object> readObject(ByteString json) {
+        return readObject(json, MemoryAccount.ofScope());
+    }
+
+    /** The same, and fails with CIRCUIT_BREAKING if the object takes more memory than the account allows. */
     public static Map<String, @Nullable Object> readObject(ByteString json, MemoryAccount memory) {
         if (read(json, memory) instanceof Map<?, ?> map) {
             return cast(map);
@@ -64,11 +68,16 @@ public final class JsonMaps {
         throw new SearchException(ErrorCode.PARSE, "Failed to parse content to map");
     }
 
-    /** Reads a value of any type. Fails with CIRCUIT_BREAKING if it takes more memory than the account allows. */
+    /** Reads a value of any type. */
+    public static @Nullable Object read(ByteString json) {
+        return read(json, MemoryAccount.ofScope());
+    }
+
+    /** The same, and fails with CIRCUIT_BREAKING if it takes more memory than the account allows. */
     public static @Nullable Object read(ByteString json, MemoryAccount memory) {
         MemoryAccount charges = memory.inSteps();
         charges.add(2L * json.size(), LABEL); // a copy of the bytes, and the texts
-        charges.add(HeapArrays.parserBytes(json.size()), LABEL);
+        charges.add(json.size() < 4 << 20 ? 0 : 3L * json.size(), LABEL); // the buffers for one long text
         try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), json.toByteArray())) {
             if (parser.nextToken() == null) {
                 throw new SearchException(ErrorCode.PARSE, "request body or source parameter is required");

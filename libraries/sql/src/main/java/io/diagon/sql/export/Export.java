@@ -2,8 +2,8 @@ package io.diagon.sql.export;
 
 import io.diagon.dsl.json.Json;
 import io.diagon.error.SearchException;
-import io.diagon.index.Wildcards;
 import io.diagon.memory.MemoryAccount;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.sql.search.Field;
 import io.diagon.sql.search.ShardScan;
@@ -20,9 +20,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Streams the matches of shards as rows, one shard after the other. It serves one request, on one thread. */
 public final class Export {
-    /** Each is compared with each field. */
-    private static final int MAX_PATTERNS = 1000;
-
     private final ExportFormat format;
     private final List<Column> columns;
     private final long limit;
@@ -39,6 +36,7 @@ public final class Export {
             Collection<IndexMetadata> indices,
             Predicate<IndexMetadata> isMasked,
             MemoryAccount memory) {
+        RequestScope.current().requireWorker();
         this.format = format;
         this.memory = memory;
         limit = body.find("size").map(Json::asLong).orElse(Long.MAX_VALUE);
@@ -48,20 +46,9 @@ public final class Export {
         columns = new Columns(indices, indices.stream().anyMatch(isMasked), memory)
                 .select(
                         body.find("fields")
-                                .map(Export::names)
+                                .map(Json::asTexts)
                                 .orElse(format == ExportFormat.ARROW ? List.of("*") : IndexFields.METADATA),
-                        body.find("arrays").map(Export::names).orElse(List.of()));
-    }
-
-    private static List<String> names(Json list) {
-        List<String> names = list.asTexts();
-        if (names.stream()
-                        .filter(name -> name.startsWith("-") || Wildcards.isPattern(name))
-                        .count()
-                > MAX_PATTERNS) {
-            throw SearchException.invalid("a list of fields has more patterns than [" + MAX_PATTERNS + "]");
-        }
-        return names;
+                        body.find("arrays").map(Json::asTexts).orElse(List.of()));
     }
 
     /** The most rows that the request wants. */

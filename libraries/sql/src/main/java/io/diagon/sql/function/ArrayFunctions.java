@@ -1,7 +1,6 @@
 package io.diagon.sql.function;
 
 import com.google.common.base.Splitter;
-import io.diagon.error.SearchException;
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
 import java.util.ArrayList;
@@ -22,7 +21,6 @@ import org.jspecify.annotations.Nullable;
  * Positions begin at 0.
  */
 public final class ArrayFunctions {
-    private static final int MAX_BYTES = 8 << 20;
     private static final Set<String> MAKE_ARRAYS = Set.of(
             "array", "mvappend", "split", "mvdedup", "mvzip", "filter", "transform", "all groups", "TAKE", "VALUES");
 
@@ -75,7 +73,7 @@ public final class ArrayFunctions {
                 .body(call -> collect(
                         call.text(1).isEmpty()
                                 ? call.text(0).codePoints().mapToObj(Character::toString)
-                                : Splitter.on(Patterns.checked(call.text(1))).splitToStream(call.text(0))));
+                                : Splitter.on(call.text(1)).splitToStream(call.text(0))));
         table.function("mvfind(array, regex)", Type.INTEGER)
                 .pplExample("mvfind(array('ab', 'cd'), 'c.')", "1")
                 .body(call -> positions(call)
@@ -177,14 +175,8 @@ public final class ArrayFunctions {
     /** Makes an array of values and of the elements of arrays. */
     static List<@Nullable Object> collect(Stream<?> values) {
         List<@Nullable Object> array = new ArrayList<>();
-        long[] bytes = {0};
-        values.forEach(value -> {
-            bytes[0] += Values.bytes(value);
-            if (bytes[0] > MAX_BYTES) {
-                throw SearchException.invalid("a function makes an array of at most [" + MAX_BYTES + "] bytes");
-            }
-            array.addAll(value instanceof List<?> several ? several : Collections.singleton(value));
-        });
+        values.forEach(
+                value -> array.addAll(value instanceof List<?> several ? several : Collections.singleton(value)));
         return array;
     }
 }

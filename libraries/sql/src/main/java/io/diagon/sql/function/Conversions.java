@@ -147,7 +147,7 @@ final class Conversions {
 
     /** Translates a format of {@code strftime}. A part that MySQL lacks becomes its text for this time. */
     private static String toMySql(String format, LocalDateTime time) {
-        return SPECIFIER.matcher(Patterns.checked(format)).replaceAll(part -> {
+        return SPECIFIER.matcher(format).replaceAll(part -> {
             String name = part.group(1);
             char letter = name.charAt(name.length() - 1);
             return Matcher.quoteReplacement(

@@ -24,7 +24,6 @@ import org.jspecify.annotations.Nullable;
 
 /** The formats of MySQL's {@code DATE_FORMAT}, and its eight ways to count weeks. */
 final class DateFormats {
-    private static final int MAX_LENGTH = 1000;
 
     /** How a format is cut into parts. The group 1 is the letter after a percent sign, and 2 is a pattern of Java. */
     enum Syntax {
@@ -87,9 +86,6 @@ final class DateFormats {
     }
 
     private static Matcher parts(String format, Syntax syntax) {
-        if (format.length() > MAX_LENGTH) {
-            throw invalid("the format of a date has at most [" + MAX_LENGTH + "] characters");
-        }
         return syntax.part.matcher(format);
     }
 

@@ -48,7 +48,7 @@ final class Extractions {
                             .codePoints()
                             .mapToObj(Character::toString)
                             .iterator();
-                    Patterns.checked(call.text(1))
+                    call.text(1)
                             .codePoints()
                             .forEach(each -> replacements.putIfAbsent(each, targets.hasNext() ? targets.next() : ""));
                     StringBuilder result = new StringBuilder();

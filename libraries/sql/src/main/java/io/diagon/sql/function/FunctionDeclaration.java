@@ -39,11 +39,6 @@ public final class FunctionDeclaration {
         this.takesArrays = parameters.contains("array");
     }
 
-    FunctionDeclaration atMost(int arguments) {
-        maxArguments = arguments;
-        return this;
-    }
-
     /** See {@link Scalar#takesNulls}. */
     FunctionDeclaration takingNulls() {
         takesNulls = true;

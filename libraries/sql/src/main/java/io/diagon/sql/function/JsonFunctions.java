@@ -4,7 +4,6 @@ import static io.diagon.error.SearchException.invalid;
 
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
-import java.io.StringWriter;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -21,8 +20,6 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Functions of JSON in texts. A text that is no JSON gives null. */
 final class JsonFunctions {
-    /** Each path may visit the whole document. */
-    private static final int MAX_ARGUMENTS = 65;
 
     private static final JsonMapper JSON = JsonMapper.builder()
             .enable(DeserializationFeature.USE_LONG_FOR_INTS, DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
@@ -67,7 +64,6 @@ final class JsonFunctions {
                 .body(call -> parse(call.get(0)) instanceof Map<?, ?> object ? write(object.keySet()) : null);
         table.function("json_extract(json, path, ...)", Type.KEYWORD)
                 .takingArrays()
-                .atMost(MAX_ARGUMENTS)
                 .takingNulls()
                 .example("json_extract('{\"a\": [5, 6]}', 'a{1}')", "6")
                 .body(document((root, call) -> {
@@ -78,7 +74,6 @@ final class JsonFunctions {
                 }));
         table.function("json_delete(json, path, ...)", Type.KEYWORD)
                 .takingArrays()
-                .atMost(MAX_ARGUMENTS)
                 .takingNulls()
                 .example("json_delete('{\"a\": 1, \"b\": 2}', 'a')", "{\"b\":2}")
                 .body(document((root, call) -> {
@@ -91,19 +86,16 @@ final class JsonFunctions {
                 }));
         table.function("json_set(json, path, value, ...)", Type.KEYWORD)
                 .takingArrays()
-                .atMost(MAX_ARGUMENTS)
                 .takingNulls()
                 .example("json_set('{\"a\": 1}', 'a', 2)", "{\"a\":2}")
                 .body(edit(JsonPath.Place::set));
         table.function("json_append(json, path, value, ...)", Type.KEYWORD)
                 .takingArrays()
-                .atMost(MAX_ARGUMENTS)
                 .takingNulls()
                 .example("json_append('{\"a\": [1]}', 'a', 2)", "{\"a\":[1,2]}")
                 .body(edit((place, value) -> append(place, Collections.singletonList(value))));
         // OpenSearch reads the numbers of this array as doubles.
         table.function("json_extend(json, path, array, ...)", Type.KEYWORD)
-                .atMost(MAX_ARGUMENTS)
                 .takingNulls()
                 .example("json_extend('{\"a\": [1]}', 'a', '[true]')", "{\"a\":[1,true]}")
                 .body(edit((place, value) -> append(
@@ -120,7 +112,7 @@ final class JsonFunctions {
                 .example("json_extract_all('{\"a\": {\"b\": 1}}')", "{\"a.b\":\"1\"}")
                 .body(call -> {
                     Map<String, List<String>> leaves = new LinkedHashMap<>();
-                    addLeaves("", parse(call.get(0)), leaves, new long[1]);
+                    addLeaves("", parse(call.get(0)), leaves);
                     Map<String, String> texts = new LinkedHashMap<>();
                     leaves.forEach((path, values) ->
                             texts.put(path, values.size() == 1 ? values.getFirst() : values.toString()));
@@ -147,12 +139,10 @@ final class JsonFunctions {
 
     private static Scalar.Body edit(Setter<JsonPath.Place> change) {
         return document((root, call) -> {
-            long[] added = {0};
             forPairs(
                     call,
                     1,
                     (path, value) -> JsonPath.parse(path).find(root).forEach(place -> {
-                        TextFunctions.checkLength(added[0] += Values.bytes(value) / 2);
                         change.set(
                                 place,
                                 value instanceof List || value instanceof Map
@@ -179,14 +169,11 @@ final class JsonFunctions {
         }
     }
 
-    private static void addLeaves(
-            String path, @Nullable Object value, Map<String, List<String>> leaves, long[] length) {
-        TextFunctions.checkLength(length[0] += path.length());
+    private static void addLeaves(String path, @Nullable Object value, Map<String, List<String>> leaves) {
         if (value instanceof Map<?, ?> object) {
-            object.forEach(
-                    (name, member) -> addLeaves((path.isEmpty() ? "" : path + ".") + name, member, leaves, length));
+            object.forEach((name, member) -> addLeaves((path.isEmpty() ? "" : path + ".") + name, member, leaves));
         } else if (value instanceof List<?> array) {
-            array.forEach(element -> addLeaves(path + "{}", element, leaves, length));
+            array.forEach(element -> addLeaves(path + "{}", element, leaves));
         } else if (!path.isEmpty()) {
             leaves.computeIfAbsent(path, _ -> new ArrayList<>()).add(String.valueOf(value));
         }
@@ -199,8 +186,7 @@ final class JsonFunctions {
     /** Returns new maps and lists. */
     private static @Nullable Object parse(Object value) {
         try {
-            return JSON.readValue(
-                    value instanceof String text ? TextFunctions.checked(text) : write(value), Object.class);
+            return JSON.readValue(value instanceof String text ? text : write(value), Object.class);
         } catch (StreamConstraintsException | InputCoercionException tooLarge) {
             throw invalid("the JSON exceeds a limit: " + tooLarge.getOriginalMessage());
         } catch (JacksonException malformed) {
@@ -209,18 +195,11 @@ final class JsonFunctions {
     }
 
     private static String write(Object value) {
-        StringWriter text = new StringWriter() {
-            @Override
-            public void write(char[] part, int start, int length) {
-                TextFunctions.checkLength((long) getBuffer().length() + length);
-                super.write(part, start, length);
-            }
-        };
+
         try {
-            JSON.writeValue(text, value);
+            return JSON.writeValueAsString(value);
         } catch (JacksonException tooLarge) {
             throw invalid("the JSON exceeds a limit: " + tooLarge.getOriginalMessage());
         }
-        return text.toString();
     }
 }

@@ -47,7 +47,7 @@ record JsonPath(List<Object> steps) {
     }
 
     static JsonPath parse(String text) {
-        String path = Patterns.checked(text).replaceFirst("^\\$(?=[.\\[]|$)", "");
+        String path = text.replaceFirst("^\\$(?=[.\\[]|$)", "");
         List<Object> steps = new ArrayList<>();
         int end = 0;
         for (Matcher step = STEP.matcher(path); step.find(); end = step.end()) {

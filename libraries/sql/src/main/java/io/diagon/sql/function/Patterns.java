@@ -17,12 +17,12 @@ import java.util.stream.Collectors;
 
 /** Regular expressions and the patterns of {@code LIKE}, with a bound on their work. Thread-safe. */
 public final class Patterns {
-    private static final int MAX_LENGTH = 2000;
 
     /** A search for a plain text may compare this many characters: a few tenths of a second. */
     private static final long MAX_READS = 20_000_000;
 
     private static final int CACHED = 200;
+    private static final int CACHED_LENGTH = 2000;
     private static final Map<String, Pattern> REGULAR = new ConcurrentHashMap<>();
     private static final Map<String, Pattern> LIKE = new ConcurrentHashMap<>();
 
@@ -70,20 +70,12 @@ public final class Patterns {
         return compiled(REGULAR, Pattern.quote(separator), Pattern::compile).split(LimitedText.of(text), -1);
     }
 
-    /** Returns a pattern of any kind, or fails if it is too long. */
-    public static String checked(String pattern) {
-        if (pattern.length() > MAX_LENGTH) {
-            throw invalid("a pattern has at most [" + MAX_LENGTH + "] characters");
-        }
-        return pattern;
-    }
-
     private static Pattern compiled(Map<String, Pattern> cache, String pattern, Function<String, Pattern> compile) {
         if (cache.size() > CACHED) {
             cache.clear();
         }
         try {
-            return cache.computeIfAbsent(checked(pattern), compile);
+            return pattern.length() > CACHED_LENGTH ? compile.apply(pattern) : cache.computeIfAbsent(pattern, compile);
         } catch (PatternSyntaxException malformed) {
             throw invalid("the regular expression is not valid: " + malformed.getDescription() + " [" + pattern + "]");
         } catch (IllegalArgumentException refused) {
@@ -109,7 +101,7 @@ public final class Patterns {
             throw invalid("ESCAPE takes one character [" + escape + "]");
         }
         StringBuilder rewritten = new StringBuilder();
-        int[] characters = checked(pattern).codePoints().toArray();
+        int[] characters = pattern.codePoints().toArray();
         for (int i = 0; i < characters.length; i++) {
             boolean escapes = escape.indexOf(characters[i]) == 0;
             if (escapes && ++i == characters.length) {

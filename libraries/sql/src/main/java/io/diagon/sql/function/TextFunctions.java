@@ -12,12 +12,12 @@ import java.util.List;
 import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 /** Functions of texts. Positions begin at 1, and count characters. */
 final class TextFunctions {
-    private static final int MAX_LENGTH = 1 << 20;
 
     private TextFunctions() {}
 
@@ -55,7 +55,7 @@ final class TextFunctions {
                 .body(call -> call.text(0).toLowerCase(Locale.ROOT));
         table.function("upper, ucase(text)", Type.KEYWORD)
                 .example("upper('Oslo')", "OSLO")
-                .body(call -> checked(call.text(0)).toUpperCase(Locale.ROOT));
+                .body(call -> call.text(0).toUpperCase(Locale.ROOT));
         table.function("md5(text)", Type.KEYWORD)
                 .example("left(md5('abc'), 8)", "90015098")
                 .body(call -> digest("MD5", call.text(0)));
@@ -154,42 +154,23 @@ final class TextFunctions {
         return text.substring(start, end);
     }
 
-    static void checkLength(long length) {
-        if (length > MAX_LENGTH) {
-            throw invalid("a function makes a text of at most [" + MAX_LENGTH + "] characters");
-        }
-    }
-
-    static String checked(String text) {
-        checkLength(text.length());
-        return text;
-    }
-
     static String join(String separator, Stream<Object> values) {
-        List<String> texts = values.map(Values::toText).toList();
-        checkLength(texts.stream()
-                .mapToLong(text -> (long) text.length() + separator.length())
-                .sum());
-        return String.join(separator, texts);
+        return values.map(Values::toText).collect(Collectors.joining(separator));
     }
 
     private static String repeat(String text, int count) {
-        checkLength((long) text.length() * count);
         return text.repeat(Math.max(0, count));
     }
 
     /** @param occurrence the number of the one match to replace; 0: all */
     private static String replace(Matcher matcher, String replacement, int occurrence) {
-        long groups = replacement.chars().filter(each -> each == '$').count();
+
         StringBuilder result = new StringBuilder();
         try {
             for (int number = 1; matcher.find(); number++) {
                 if (occurrence != 0 && number != occurrence) {
                     continue;
                 }
-                checkLength(result.length()
-                        + replacement.length()
-                        + groups * (matcher.groupCount() == 0 ? matcher.end() - matcher.start() : matcher.regionEnd()));
                 matcher.appendReplacement(result, replacement);
             }
         } catch (IndexOutOfBoundsException | IllegalArgumentException malformed) {

@@ -101,10 +101,7 @@ public record ExpressionPlanner(
 
     /** Resolves names and functions, and adds aggregates to the grouping. Fails for an unknown name. */
     public RexNode plan(Expr expression) {
-        planning.countExpression(expression.offset());
-        if (expression instanceof Expr.Literal(String text, int _)) {
-            planning.countText(text);
-        }
+        planning.execution().step();
         return switch (expression) {
             case Expr.Literal literal ->
                 planning.text().located(literal.offset(), () -> Expressions.literal(literal.value()));

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 /** Builds typed expressions of Calcite. A call with constant arguments becomes a constant. */
 public final class Expressions {
     /** A longer text stays a call, so that a plan stays small. */
-    static final int MAX_FOLDED_TEXT = 1000;
+    private static final int MAX_FOLDED_TEXT = 1000;
 
     private static final Map<String, String> MIRRORED = Map.of("=", "=", "<", ">", "<=", ">=", ">", "<", ">=", "<=");
 

@@ -31,7 +31,6 @@ import org.apache.calcite.sql.fun.SqlStdOperatorTable;
  */
 record NestedCalls(ExpressionPlanner planner) {
     private static final String NAME = "nested";
-    static final int MAX_PATHS = 32;
 
     static boolean isCall(Expr expression) {
         return expression instanceof Expr.Call call && call.name().equals(NAME);
@@ -96,7 +95,6 @@ record NestedCalls(ExpressionPlanner planner) {
         IntStream.range(0, columns().size())
                 .filter(i -> i != path && contains(path, i))
                 .forEach(i -> {
-                    planner.planning().countExpression(0);
                     String name = columns().get(i).name();
                     Type type = RelTypes.typeOf(planner.scope().reference(i));
                     RexNode value = leaves.getOrDefault(
@@ -123,9 +121,6 @@ record NestedCalls(ExpressionPlanner planner) {
         Set<CorrelationId> correlations = planner.scope().takeCorrelations();
         if (paths.isEmpty()) {
             return Relation.filter(input, where, correlations);
-        } else if (paths.size() > MAX_PATHS) {
-            throw planner.invalid(
-                    select.items().getFirst().value(), "a query has at most [" + MAX_PATHS + "] nested paths");
         }
 
         RelNode node = input;

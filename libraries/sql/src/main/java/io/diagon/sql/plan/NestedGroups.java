@@ -1,6 +1,5 @@
 package io.diagon.sql.plan;
 
-import io.diagon.error.SearchException;
 import io.diagon.sql.function.Aggregate;
 import io.diagon.sql.function.Lambda;
 import io.diagon.sql.function.Scalar;
@@ -73,13 +72,6 @@ final class NestedGroups {
     }
 
     private RelNode plan() {
-        if (columns.stream()
-                        .flatMap(column -> NestedOrigins.find(NestedOrigins.OBJECT, column).stream())
-                        .distinct()
-                        .count()
-                > NestedCalls.MAX_PATHS) {
-            throw SearchException.invalid("an aggregation has at most [" + NestedCalls.MAX_PATHS + "] nested paths");
-        }
         expandKeys();
         List<AggregateCall> calls = aggregate.getAggCallList().stream()
                 .map(call -> readsObjects(call) ? overObjects(call) : call)

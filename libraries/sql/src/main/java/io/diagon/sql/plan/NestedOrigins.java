@@ -1,6 +1,5 @@
 package io.diagon.sql.plan;
 
-import io.diagon.error.SearchException;
 import io.diagon.sql.function.ArrayFunctions;
 import io.diagon.sql.function.Scalar;
 import io.diagon.sql.search.Field;
@@ -45,9 +44,6 @@ public record NestedOrigins(RelNode rows, List<RexNode> columns) {
     static final Scalar REQUIRED = marker("required value");
 
     static final String ADVICE = "first make a row for each object, with [expand] or [FROM t, t.path]";
-
-    /** Substitution can double the size of an expression at each step. */
-    private static final int MAX_NODES = 2000;
 
     private static Scalar marker(String name) {
         return new Scalar(name, 1, 1, List::getFirst, false, true, call -> call.get(0));
@@ -182,11 +178,7 @@ public record NestedOrigins(RelNode rows, List<RexNode> columns) {
                 return readsAllObjects(call) ? call : super.visitCall(call);
             }
         };
-        RexNode origin = expression.accept(substitution);
-        if (origin.nodeCount() - expression.nodeCount() > MAX_NODES) {
-            throw SearchException.invalid("an expression of nested fields has at most [" + MAX_NODES + "] parts");
-        }
-        return origin;
+        return expression.accept(substitution);
     }
 
     private Optional<NestedOrigins> project(List<RexNode> expressions) {

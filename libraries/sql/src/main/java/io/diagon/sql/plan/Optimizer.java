@@ -1,6 +1,5 @@
 package io.diagon.sql.plan;
 
-import io.diagon.error.SearchException;
 import io.diagon.sql.run.Execution;
 import java.util.List;
 import java.util.Objects;
@@ -51,27 +50,18 @@ final class Optimizer {
     private static final int MAX_MATCHES = 5000;
     private static final int MAX_UNSWAPPED_ROWS = 50_000;
 
-    /** See {@link #requireFewReads}. */
-    private static final int MAX_READS = 128;
-
     private final Execution execution;
 
     private Optimizer(Execution execution) {
         this.execution = execution;
     }
 
-    /**
-     * @throws io.diagon.error.SearchException TASK_CANCELLED; ILLEGAL_ARGUMENT if the subqueries need too many reads
-     */
     static RelNode optimize(RelNode plan, Planning planning) {
         return new Optimizer(planning.execution()).optimize(plan, planning.hasSubqueries(), planning.joinEstimates);
     }
 
     private RelNode optimize(RelNode plan, boolean hasSubqueries, JoinEstimates estimates) {
-        RelFactories.JoinFactory joins = (left, right, hints, condition, variables, type, isSemiJoinDone) ->
-                requireFewReads(RelFactories.DEFAULT_JOIN_FACTORY.createJoin(
-                        left, right, hints, condition, variables, type, isSemiJoinDone));
-        RelBuilder builder = RelBuilder.proto(joins).create(plan.getCluster(), null);
+        RelBuilder builder = RelFactories.LOGICAL_BUILDER.create(plan.getCluster(), null);
         RelNode node = plan;
         if (hasSubqueries) {
             node = apply(
@@ -86,25 +76,6 @@ final class Optimizer {
         plan.getCluster().invalidateMetadataQuery();
         node = apply(apply(apply(node, List.of(TO_MULTI_JOIN)), List.of(CoreRules.MULTI_JOIN_OPTIMIZE)), FILTERS_DOWN);
         return new Trimmer(builder).trim(node);
-    }
-
-    /**
-     * A subquery that compares with an outer column by more than equality becomes a join with a copy of the outer
-     * query. So each such subquery doubles the plan. Calcite makes all these copies for joins, and a limit on their
-     * inputs bounds every later pass.
-     */
-    private RelNode requireFewReads(RelNode join) {
-        if (reads(join) > MAX_READS) {
-            throw SearchException.invalid(
-                    "subqueries make at most [" + MAX_READS + "] reads of tables: write some as joins");
-        }
-        return join;
-    }
-
-    private int reads(RelNode node) {
-        execution.step();
-        return Math.max(
-                1, node.stripped().getInputs().stream().mapToInt(this::reads).sum());
     }
 
     /**

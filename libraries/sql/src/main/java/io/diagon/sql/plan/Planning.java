@@ -19,25 +19,11 @@ import java.util.stream.Stream;
 import org.apache.calcite.plan.RelOptCluster;
 import org.apache.calcite.plan.hep.HepPlanner;
 import org.apache.calcite.plan.hep.HepProgram;
-import org.apache.calcite.rel.RelNode;
 import org.apache.calcite.rel.logical.LogicalTableScan;
-import org.apache.calcite.rex.RexNode;
-import org.apache.calcite.rex.RexShuttle;
-import org.apache.calcite.rex.RexSubQuery;
 import org.jspecify.annotations.Nullable;
 
 /** What all parts of one query share while it is planned. One thread uses it. */
 public final class Planning {
-    /**
-     * An alias, a {@code WITH} and a {@code CASE} repeat parts of the text, so the plan can be much larger than the
-     * text.
-     */
-    private static final int MAX_EXPRESSIONS = 100_000;
-
-    private static final int MAX_TABLES = 32;
-    private static final int BYTES_OF_AN_EXPRESSION = 300;
-    private static final long BYTES_OF_A_CHARACTER = 6;
-    private static final int MAX_HINTED_LENGTH = 100;
 
     private final QueryText text;
     private final Cluster cluster;
@@ -49,9 +35,9 @@ public final class Planning {
             RelOptCluster.create(new HepPlanner(HepProgram.builder().build()), RelTypes.REX);
     private final Map<String, IndexTable> tables = new HashMap<>();
     final JoinEstimates joinEstimates = new JoinEstimates();
-    private int expressions;
+
     private int scans;
-    private int longestText;
+
     private Dialect dialect = Dialect.SQL;
     private boolean needsTrimming;
     private boolean hasSubqueries;
@@ -68,7 +54,7 @@ public final class Planning {
         this.filter = filter;
         this.now = now;
         this.execution = new Execution(cluster, null);
-        calcite.setMetadataQuerySupplier(() -> new CancellableEstimates(execution, joinEstimates));
+        calcite.setMetadataQuerySupplier(() -> new Estimates(joinEstimates));
     }
 
     /** The text of the query, for errors with a line and a column. */
@@ -86,41 +72,10 @@ public final class Planning {
         return now;
     }
 
-    /** Charges memory and checks for cancellation. Fails at the text offset above 100,000 expressions. */
-    public void countExpression(int offset) {
+    /** A row of constants counts as a table, and so does a plan that runs once more. */
+    public void countTable() {
         execution.step();
-        execution.memory().add(BYTES_OF_AN_EXPRESSION + BYTES_OF_A_CHARACTER * longestText, "plan");
-        if (++expressions > MAX_EXPRESSIONS) {
-            throw text.invalid(offset, "a plan has at most [" + MAX_EXPRESSIONS + "] expressions");
-        }
-    }
-
-    /** Each later expression may become a copy of a short text. */
-    void countText(String constant) {
-        execution.memory().add(BYTES_OF_A_CHARACTER * constant.length(), "plan");
-        longestText = Math.clamp(constant.length(), longestText, Expressions.MAX_FOLDED_TEXT);
-    }
-
-    /** A row of constants counts as a table. */
-    public void countTable(int offset) {
-        if (++scans > MAX_TABLES) {
-            throw text.invalid(offset, "a plan reads at most [" + MAX_TABLES + "] tables");
-        }
-    }
-
-    /** Counts the tables of a plan that runs once more. */
-    public void countTables(RelNode plan, int offset) {
-        if (plan.getInputs().isEmpty()) {
-            countTable(offset);
-        }
-        plan.getInputs().forEach(input -> countTables(input, offset));
-        plan.accept(new RexShuttle() {
-            @Override
-            public RexNode visitSubQuery(RexSubQuery subquery) {
-                countTables(subquery.rel, offset);
-                return super.visitSubQuery(subquery);
-            }
-        });
+        scans++;
     }
 
     void countSubquery() {
@@ -140,9 +95,9 @@ public final class Planning {
         return scans > 1;
     }
 
-    /** Plans a scan of all fields. Each index expression is resolved once; the text offset is for errors. */
-    public Relation scan(String indices, int offset) {
-        countTable(offset);
+    /** Plans a scan of all fields. Each index expression is resolved once. */
+    public Relation scan(String indices) {
+        countTable();
         IndexTable table = tables.computeIfAbsent(
                 indices,
                 _ -> IndexTable.of(cluster, indices, filter, highlight == null ? Highlights.OF_FUNCTION : highlight));
@@ -161,13 +116,11 @@ public final class Planning {
 
     /** Creates an ILLEGAL_ARGUMENT error that suggests a similar known name, if there is one. */
     public SearchException unknown(String kind, String name, Collection<String> known, int offset) {
-        String hint = name.length() > MAX_HINTED_LENGTH
-                ? ""
-                : known.stream()
-                        .filter(name::equalsIgnoreCase)
-                        .findFirst()
-                        .map(meant -> ClosestName.hint(meant, List.of(meant)))
-                        .orElseGet(() -> ClosestName.hint(name, known));
+        String hint = known.stream()
+                .filter(name::equalsIgnoreCase)
+                .findFirst()
+                .map(meant -> ClosestName.hint(meant, List.of(meant)))
+                .orElseGet(() -> ClosestName.hint(name, known));
         return text.invalid(offset, "unknown " + kind + " [" + name + "]" + hint);
     }
 

@@ -81,13 +81,13 @@ public record QueryPlanner(Planning planning, Map<String, Supplier<Relation>> na
     private Relation from(Select.@Nullable From from, @Nullable Scope outer) {
         return switch (from) {
             case null -> {
-                planning.countTable(0);
+                planning.countTable();
                 yield new Relation(
                         LogicalValues.createOneRow(planning.calcite()),
                         List.of(new Relation.Column("", "", "", "", false)));
             }
             case Select.Table table ->
-                named.getOrDefault(table.pattern(), () -> planning.scan(table.pattern(), table.offset()))
+                named.getOrDefault(table.pattern(), () -> planning.scan(table.pattern()))
                         .get()
                         .named(table.alias().isEmpty() ? table.pattern() : table.alias());
             case Select.JoinUsing(Select.Join pairs, List<Expr.Name> fields) -> joinUsing(pairs, fields, outer);

@@ -1,7 +1,6 @@
 package io.diagon.sql.plan;
 
 import com.google.common.collect.ImmutableSet;
-import io.diagon.error.SearchException;
 import io.diagon.sql.value.RelTypes;
 import java.math.BigDecimal;
 import java.util.List;
@@ -26,8 +25,6 @@ import org.apache.calcite.rex.RexUtil;
 
 /** A plan of Calcite, with the names that a query may use for its columns. */
 public record Relation(RelNode node, List<Column> columns) {
-    /** The time to plan them grows with the square of their number. */
-    private static final int MAX_CONDITIONS = 2048;
 
     /**
      * @param table its aliases, one in a line; empty: none
@@ -74,9 +71,6 @@ public record Relation(RelNode node, List<Column> columns) {
 
     /** Conditions with subqueries come last, so that the others can move into joins and searches. */
     public static RelNode filter(RelNode input, RexNode condition, Set<CorrelationId> correlations) {
-        if (RelOptUtil.conjunctions(condition).size() > MAX_CONDITIONS) {
-            throw SearchException.invalid("AND combines at most [" + MAX_CONDITIONS + "] conditions");
-        }
         // A join needs its keys outside of an OR.
         List<RexNode> parts = RelOptUtil.conjunctions(RexUtil.pullFactors(RelTypes.REX, condition));
         RelNode filtered = input;

@@ -29,7 +29,6 @@ import org.jspecify.annotations.Nullable;
  * is used once.
  */
 final class SelectPlanner {
-    private static final int MAX_COLUMNS = 2000;
 
     private final Select.Core select;
     private final Relation input;
@@ -55,7 +54,7 @@ final class SelectPlanner {
         RelNode node = nested.rows(input.node(), select);
         select.items().stream().flatMap(nested::items).forEach(this::expand);
         ExpressionPlanner full = plain.with(aliases, grouping, true);
-        List<Set<RexNode>> sets = addKeys(node);
+        List<Set<RexNode>> sets = addKeys();
         if (!select.groups().isEmpty()) {
             items.removeIf(item -> item.value() instanceof Expr.Column column && !grouping.isKey(plain.plan(column)));
         }
@@ -90,7 +89,7 @@ final class SelectPlanner {
     }
 
     /** Returns the sets of keys to group by. Only {@code ROLLUP} makes several, and each reads the rows again. */
-    private List<Set<RexNode>> addKeys(RelNode rows) {
+    private List<Set<RexNode>> addKeys() {
         List<Set<RexNode>> sets = new ArrayList<>(List.of(new HashSet<>()));
         for (Expr group : select.groups()) {
             if (group instanceof Expr.Call rollup && rollup.name().equals("rollup")) {
@@ -98,7 +97,7 @@ final class SelectPlanner {
                 List<Set<RexNode>> finest = List.copyOf(sets);
                 for (Expr key : rollup.arguments()) {
                     for (Set<RexNode> set : finest) {
-                        plain.planning().countTables(rows, key.offset());
+                        plain.planning().countTable();
                         sets.add(finest.size(), new HashSet<>(set));
                     }
                     addKey(key, finest);
@@ -156,9 +155,6 @@ final class SelectPlanner {
             }
         } else {
             items.add(item);
-        }
-        if (items.size() > MAX_COLUMNS) {
-            throw plain.invalid(item.value(), "a query has at most [" + MAX_COLUMNS + "] columns");
         }
     }
 

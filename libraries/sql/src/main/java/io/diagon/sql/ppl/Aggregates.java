@@ -124,7 +124,7 @@ final class Aggregates {
         List<Named> keys = new ArrayList<>();
         if (pipe.tokens().accept("by")) {
             do {
-                pipe.query().countNode(0);
+                pipe.query().countNode();
                 keys.add(key(pipe));
             } while (pipe.tokens().accept(",")
                     || !(pipe.words().isAtEnd() || pipe.words().startsOption()));

@@ -19,7 +19,6 @@ import java.util.stream.IntStream;
  * frequency form a family, and a position with many words in it is a variable.
  */
 final class Brain {
-    private static final int MAX_WORDS = 10_000;
     private static final int BYTES_OF_A_WORD = 300;
     /** Variables that need no statistics. */
     private static final List<Map.Entry<Pattern, String>> MASKS = List.of(
@@ -62,7 +61,7 @@ final class Brain {
         for (Map.Entry<Pattern, String> mask : MASKS) {
             masked = mask.getKey().matcher(masked).replaceAll(mask.getValue());
         }
-        return new Message(group, List.of(masked.split("\\s+", MAX_WORDS)));
+        return new Message(group, List.of(masked.split("\\s+", -1)));
     }
 
     void add(String group, String text, MemoryAccount memory) {

@@ -67,13 +67,9 @@ final class Foreach {
         boolean isString = token.kind() == Token.Kind.STRING
                 || (PLACEHOLDER.matcher(token.text()).matches() && !token.text().equals("<<" + ofField + ">>"));
         String text = PLACEHOLDER
-                .matcher(Patterns.checked(token.text()))
+                .matcher(token.text())
                 .replaceAll(each -> Matcher.quoteReplacement(texts.getOrDefault(each.group(1), each.group())));
-        return new Token(
-                isString ? Token.Kind.STRING : Token.Kind.QUOTED_NAME,
-                Patterns.checked(text),
-                token.start(),
-                token.end());
+        return new Token(isString ? Token.Kind.STRING : Token.Kind.QUOTED_NAME, text, token.start(), token.end());
     }
 
     private static List<Named> assignments(Pipe pipe, int body, UnaryOperator<Token> change) {

@@ -1,6 +1,5 @@
 package io.diagon.sql.ppl;
 
-import io.diagon.error.SearchException;
 import io.diagon.settings.QuerySettings;
 import io.diagon.sql.function.Patterns;
 import io.diagon.sql.function.Scalar;
@@ -32,7 +31,6 @@ final class LogPatterns {
             false,
             true,
             call -> tokens(call.text(0), Values.each(call.get(1)).toList()));
-    private static final int MAX_TOKENS = 100_000;
 
     private LogPatterns() {}
 
@@ -113,9 +111,6 @@ final class LogPatterns {
     /** The texts of the messages between the constant parts of their pattern. */
     private static Map<String, List<String>> tokens(String pattern, List<?> messages) {
         String[] constants = VARIABLE.split(pattern, -1);
-        if ((long) constants.length * messages.size() > MAX_TOKENS) {
-            throw SearchException.invalid("the samples of a pattern have at most [" + MAX_TOKENS + "] tokens");
-        }
         Map<String, List<String>> tokens = new HashMap<>();
         for (Object each : messages) {
             String message = Values.toText(each);

@@ -38,8 +38,6 @@ record Pipe(
         RelNode node,
         List<Column> columns,
         @Nullable Scope outer) {
-    static final int MAX_NAME = 1000;
-    private static final int MAX_COLUMNS = 10_000;
 
     /** An expression with the name of its column. */
     record Named(String name, Expr value) {
@@ -49,10 +47,7 @@ record Pipe(
     }
 
     Pipe {
-        query.countNode(columns.size());
-        if (columns.size() > MAX_COLUMNS) {
-            throw query.invalid("a step has at most [" + MAX_COLUMNS + "] fields");
-        }
+        query.countNode();
     }
 
     static Column column(String name, String label) {
@@ -158,7 +153,7 @@ record Pipe(
 
     /** Counts the tables of a plan that runs twice. */
     Pipe again() {
-        query.planning.countTables(node, query.offset());
+        query.planning.countTable();
         return this;
     }
 

@@ -13,7 +13,6 @@ import io.diagon.sql.syntax.ExpressionParser;
 import io.diagon.sql.syntax.Select;
 import io.diagon.sql.syntax.Token;
 import io.diagon.sql.syntax.Tokens;
-import io.diagon.sql.value.Values;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -100,8 +99,6 @@ public final class Pipelines {
     /** Bounds the depth of the plan. */
     private static final int MAX_NODES = 500;
 
-    private static final int MAX_CELLS = 250_000;
-
     final Planning planning;
     final Tokens tokens;
     final Words words;
@@ -114,7 +111,6 @@ public final class Pipelines {
 
     private int commandOffset;
     private int nodes;
-    private long cells;
 
     /** @param operators runs the commands before one whose plan depends on their rows */
     public Pipelines(Planning planning, Tokens tokens, OperatorPlanner operators) {
@@ -236,20 +232,10 @@ public final class Pipelines {
         return rows;
     }
 
-    void countNode(int width) {
+    void countNode() {
         execution.step();
-        execution.memory().add(200L * width, "plan");
         if (++nodes > MAX_NODES) {
             throw invalid("a plan has at most [" + MAX_NODES + "] steps");
-        }
-    }
-
-    void countConstants(Object[] row) {
-        execution.step();
-        execution.memory().add(Values.bytes(row) + 100L * row.length, "plan");
-        cells += row.length;
-        if (cells > MAX_CELLS) {
-            throw invalid("[describe], [transpose] and [timewrap] make at most [" + MAX_CELLS + "] cells");
         }
     }
 

@@ -29,15 +29,14 @@ import org.apache.calcite.rex.RexNode;
 
 /** The commands that turn rows into columns. They read their input while the query is planned. */
 final class Pivots {
-    private static final int MAX_COLUMNS = 2000;
 
     private Pivots() {}
 
     static Pipe transpose(Pipe pipe) {
         Options options = pipe.words().options("column_name");
         int count = pipe.count(5);
-        if (count < 1 || count > MAX_COLUMNS) {
-            throw pipe.query().invalid("[transpose] takes from 1 to [" + MAX_COLUMNS + "] rows");
+        if (count < 1) {
+            throw pipe.query().invalid("[transpose] takes at least one row");
         }
         List<String> names = Stream.concat(
                         Stream.of(options.read().field("column_name", "column").toString()),
@@ -87,9 +86,6 @@ final class Pivots {
         Function<Object[], Long> age =
                 row -> Duration.between(Times.toTimestamp(row[0]), last).dividedBy(period);
         List<Long> ages = rows.stream().map(age).distinct().toList();
-        if (ages.size() > MAX_COLUMNS) {
-            throw pipe.query().invalid("[timewrap] makes at most [" + MAX_COLUMNS + "] columns");
-        }
         Map<LocalDateTime, Object[]> wrapped = new TreeMap<>();
         for (Object[] row : rows) {
             pipe.query().execution.step();

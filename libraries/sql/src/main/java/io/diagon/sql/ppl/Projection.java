@@ -48,9 +48,6 @@ final class Projection {
     /** The members of a replaced object come from the new value. */
     Projection set(String name, RexNode value, String label) {
         input.query().execution.step();
-        if (name.length() > Pipe.MAX_NAME) {
-            throw input.query().invalid("a name has at most [" + Pipe.MAX_NAME + "] characters");
-        }
         int position =
                 name.isEmpty() ? -1 : Lists.transform(columns, Column::name).indexOf(name);
         if (position < 0) {

@@ -3,7 +3,6 @@ package io.diagon.sql.ppl;
 import io.diagon.date.DateFormat;
 import io.diagon.error.SearchException;
 import io.diagon.sql.function.Buckets;
-import io.diagon.sql.function.Patterns;
 import io.diagon.sql.plan.Planning;
 import io.diagon.sql.value.Times;
 import io.diagon.sql.value.Values;
@@ -64,7 +63,7 @@ final class RelativeTimes {
 
     /** Also reads timestamps, seconds since 1970 and the date math of searches. */
     static LocalDateTime parse(String text, Planning planning) {
-        if (Patterns.checked(text).matches("\\d++(\\.\\d++)?")) {
+        if (text.matches("\\d++(\\.\\d++)?")) {
             return Times.ofMillis(Math.round(1000 * Values.toDouble(text)));
         } else if (text.equalsIgnoreCase("now") || text.equalsIgnoreCase("now()")) {
             return planning.now();

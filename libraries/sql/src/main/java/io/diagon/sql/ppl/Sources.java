@@ -13,7 +13,6 @@ import io.diagon.sql.syntax.Tokens;
 import io.diagon.sql.value.RelTypes;
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -76,7 +75,7 @@ final class Sources {
     }
 
     static Pipe scan(Pipelines query, @Nullable Scope outer, String indices) {
-        Relation table = query.planning.scan(indices, query.offset());
+        Relation table = query.planning.scan(indices);
         return new Pipe(query, table.node(), table.columns(), outer);
     }
 
@@ -124,12 +123,9 @@ final class Sources {
      * minutes for a wide one.
      */
     static Pipe constants(Pipelines query, List<String> names, List<Type> types, Stream<Object[]> source) {
-        query.planning.countTable(query.offset());
-        List<Object[]> rows = new ArrayList<>();
-        source.forEach(row -> {
-            query.countConstants(row);
-            rows.add(row);
-        });
+        query.planning.countTable();
+        List<Object[]> rows =
+                source.map(row -> query.planning.execution().keep(row, "plan")).toList();
         RelNode numbers = LogicalValues.create(
                 query.planning.calcite(),
                 RelTypes.FACTORY.createStructType(List.of(RelTypes.of(Type.INTEGER)), List.of("row")),

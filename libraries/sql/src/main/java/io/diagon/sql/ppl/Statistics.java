@@ -77,7 +77,7 @@ final class Statistics {
 
     private static Pipe windows(Pipe pipe, Options options, Expr.Window ungrouped) {
         List<Named> aggregates = pipe.tokens().list(() -> {
-            pipe.query().countNode(0);
+            pipe.query().countNode();
             return Aggregates.one(pipe);
         });
         List<Named> keys = Aggregates.keys(pipe);

@@ -100,7 +100,7 @@ final class TextCommands {
     static Pipe grok(Pipe pipe) {
         Projection result = new Projection(pipe);
         RexNode text = result.planner.plan(pipe.words().field());
-        String pattern = Patterns.checked(pipe.words().string()).replaceAll("%\\{(\\w++)}", "%{$1:$1}");
+        String pattern = pipe.words().string().replaceAll("%\\{(\\w++)}", "%{$1:$1}");
         Execution execution = pipe.query().execution;
         Grok grok = io.diagon.ingest.processors.Patterns.compile(
                 pattern, execution.cluster()::isCancelled, execution.memory(), pipe.query()::invalid);

@@ -64,9 +64,6 @@ final class Unions {
                         input.node(),
                         types.entrySet().stream()
                                 .map(field -> {
-                                    input.query()
-                                            .planning
-                                            .countExpression(input.query().offset());
                                     int position = input.find(field.getKey());
                                     return Expressions.convert(
                                             position < 0 ? Expressions.literal(null) : input.reference(position),

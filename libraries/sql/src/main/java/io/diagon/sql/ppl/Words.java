@@ -13,7 +13,6 @@ import java.util.stream.Stream;
 record Words(Tokens tokens, Planning planning) {
     private static final Set<String> DELIMITERS =
             Set.of(",", "|", "(", ")", "[", "]", ";", "=", "==", "!=", "<>", "<", "<=", ">", ">=");
-    private static final int MAX_ELEMENTS = 2000;
 
     /** Whether the command has no more arguments. */
     boolean isAtEnd() {
@@ -50,8 +49,8 @@ record Words(Tokens tokens, Planning planning) {
     }
 
     Expr.Name name(String text, int offset) {
-        if (text.isEmpty() || text.length() > Pipe.MAX_NAME) {
-            throw tokens.text.invalid(offset, "a name has from 1 to [" + Pipe.MAX_NAME + "] characters");
+        if (text.isEmpty()) {
+            throw tokens.text.invalid(offset, "a name must not be empty");
         }
         return new Expr.Name(List.of(text.split("\\.", -1)), offset);
     }
@@ -63,9 +62,6 @@ record Words(Tokens tokens, Planning planning) {
                 || (isPart(tokens.peek())
                         && !startsOption()
                         && Stream.of(keywords).noneMatch(tokens.peek()::is))) {
-            if (fields.size() == MAX_ELEMENTS) {
-                throw tokens.expected("at most [" + MAX_ELEMENTS + "] fields");
-            }
             fields.add(field());
         }
         return fields;

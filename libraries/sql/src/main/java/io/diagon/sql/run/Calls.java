@@ -41,7 +41,6 @@ record Calls(RexCall call, Formula[] operands, Execution execution) {
                 long length = value instanceof String text
                         ? text.length()
                         : value instanceof List || value instanceof Map ? Values.bytes(value) / 2 : 0;
-                execution.countText(length);
                 if (length > paid[0]) {
                     execution.memory().add(2 * (length - paid[0]), "functions");
                     paid[0] = length;
@@ -93,7 +92,6 @@ record Calls(RexCall call, Formula[] operands, Execution execution) {
     private Lambda lambda(@Nullable Object[] row) {
         return (first, second) -> {
             execution.step();
-            execution.countText(1);
             for (int i = 1; i < operands.length; i++) {
                 execution.variables.put(operands[i].evaluate(row), i == 1 ? first : second);
             }

@@ -3,6 +3,7 @@ package io.diagon.sql.run;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
+import io.diagon.memory.RequestScope;
 import io.diagon.settings.QuerySettings;
 import io.diagon.sql.spill.Workspace;
 import io.diagon.sql.value.Values;
@@ -14,9 +15,6 @@ import org.jspecify.annotations.Nullable;
 public final class Execution {
     private static final int STEPS_BETWEEN_PAUSES = 4096;
 
-    /** The texts that functions make for one row are counted by no operator. */
-    private static final long MAX_TEXT_OF_A_ROW = 8 << 20;
-
     private final Cluster cluster;
     private final MemoryAccount memory;
     private final Workspace workspace;
@@ -25,7 +23,6 @@ public final class Execution {
     final Map<@Nullable Object, @Nullable Object> variables = new HashMap<>();
 
     private int steps;
-    private long textOfRow;
 
     /** @param paging null: the query returns all its rows */
     public Execution(Cluster cluster, @Nullable Paging paging) {
@@ -34,7 +31,7 @@ public final class Execution {
         this.paging = paging;
         long limit = cluster.setting(QuerySettings.MEMORY_LIMIT)
                 .of(Runtime.getRuntime().maxMemory());
-        this.workspace = new Workspace(cluster.memory(), limit, cluster.spillFile(), this::nextRow);
+        this.workspace = new Workspace(cluster.memory(), limit, cluster.spillFile(), this::step);
     }
 
     /** The scroll of a query that returns one page. */
@@ -72,13 +69,7 @@ public final class Execution {
         return paging;
     }
 
-    /** Called for each row that an operator makes. */
-    public void nextRow() {
-        textOfRow = 0;
-        step();
-    }
-
-    /** Called in every loop. A query runs on a virtual thread, which must give other requests their turn. */
+    /** Called in every loop. The query pauses here for other requests: by its CPU share if it runs in a worker. */
     @SuppressWarnings("ThreadPriorityCheck")
     public void step() {
         if (cluster.isCancelled()) {
@@ -86,7 +77,10 @@ public final class Execution {
         }
         if (++steps % STEPS_BETWEEN_PAUSES == 0) {
             checkMemory();
-            Thread.yield();
+            RequestScope.current().checkCancelled();
+            if (Thread.currentThread().isVirtual()) {
+                Thread.yield();
+            }
         }
     }
 
@@ -98,14 +92,6 @@ public final class Execution {
                     ErrorCode.CIRCUIT_BREAKING,
                     "the query needs more bytes than [" + QuerySettings.MEMORY_LIMIT.name() + "] allows [" + limit
                             + "]");
-        }
-    }
-
-    void countText(long length) {
-        textOfRow += length;
-        if (textOfRow > MAX_TEXT_OF_A_ROW) {
-            throw SearchException.invalid(
-                    "the functions of one row make at most [" + MAX_TEXT_OF_A_ROW + "] characters");
         }
     }
 

@@ -17,7 +17,7 @@ public record Expand(Operator input, int column, boolean isOuter) implements Ope
         input.run(execution, row -> {
             List<Object> values = Values.each(row[column]).toList();
             for (Object value : values.isEmpty() && isOuter ? Collections.singletonList(null) : values) {
-                execution.nextRow();
+                execution.step();
                 Object[] copy = row.clone();
                 copy[column] = value;
                 if (!sink.test(copy)) {

@@ -133,7 +133,7 @@ public record HashAggregate(Operator input, List<Integer> keys, List<AggregateCa
                     && first.size() + groups.size() <= MAX_SORTED_GROUPS
                     && groups.keySet().stream().flatMap(List::stream).noneMatch(Map.class::isInstance);
             Stream<Object[]> rows = groups.entrySet().stream().map(group -> {
-                execution.nextRow();
+                execution.step();
                 return result(group.getKey(), group.getValue());
             });
             return isSortable ? rows.allMatch(first::add) : first.drain(sink) && rows.allMatch(sink);

@@ -121,7 +121,7 @@ final class JoinTable implements AutoCloseable {
     Probe probe(Object[] row, Predicate<Object[]> sink) {
         Probe result = Probe.UNMATCHED;
         for (Entry other = firstByKey.get(leftKey(row)); other != null; other = other.next) {
-            execution.nextRow();
+            execution.step();
             Object[] both = pair(row, other.row);
             if (condition.holds(both)) {
                 result = Probe.MATCHED;
@@ -152,7 +152,7 @@ final class JoinTable implements AutoCloseable {
     /** Clears the table. */
     boolean drainUnmatched(Predicate<Object[]> sink) {
         boolean goesOn = entries.stream().allMatch(entry -> {
-            execution.nextRow();
+            execution.step();
             return entry.isMatched || sink.test(entry.row);
         });
         clear();

@@ -66,7 +66,7 @@ public interface Operator {
     /** Gives rows to a sink while it wants them. */
     static void emit(Execution execution, Iterable<Object[]> rows, Predicate<Object[]> sink) {
         for (Object[] row : rows) {
-            execution.nextRow();
+            execution.step();
             if (!sink.test(row)) {
                 return;
             }

@@ -120,7 +120,7 @@ final class PartitionedJoin implements AutoCloseable {
         table.clear();
         long next = from;
         while (next < end && !table.isFull()) {
-            execution.nextRow();
+            execution.step();
             table.add(right.get(next++));
         }
         return next;
@@ -145,7 +145,7 @@ final class PartitionedJoin implements AutoCloseable {
             for (long loaded = firstChunk; ; loaded = load(right, loaded, rightRows)) {
                 boolean isLast = loaded == rightRows;
                 for (long i = 0; i < left.size(); i++) {
-                    execution.nextRow();
+                    execution.step();
                     Object[] row = cursor.get(i);
                     JoinTable.Probe probe = table.probe(row, sinkOf(row));
                     int word = (int) (i / Long.SIZE);

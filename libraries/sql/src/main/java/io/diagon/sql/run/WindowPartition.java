@@ -76,7 +76,7 @@ final class WindowPartition implements AutoCloseable {
         long firstPeer = 0;
         long endOfPeers = 0;
         for (long i = 0; i < size; i++) {
-            execution.nextRow();
+            execution.step();
             Object[] entry = current.get(i);
             if (i == endOfPeers) {
                 firstPeer = i;

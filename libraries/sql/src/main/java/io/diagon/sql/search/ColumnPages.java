@@ -74,7 +74,7 @@ record ColumnPages(Search search, List<Field> columns) {
                 readers,
                 i -> new ShardColumn(table.getColumns(i), columns.get(i).encoding()));
         for (int position = 0; position < table.getRows(); position++) {
-            execution.nextRow();
+            execution.step();
             Object[] row = new Object[readers.length];
             for (int i = 0; i < row.length; i++) {
                 row[i] = readers[i].get(position);

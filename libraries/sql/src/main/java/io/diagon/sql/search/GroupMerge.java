@@ -121,7 +121,7 @@ final class GroupMerge {
     }
 
     private boolean emit(Object[] row) {
-        execution.nextRow();
+        execution.step();
         return sink.test(row);
     }
 }

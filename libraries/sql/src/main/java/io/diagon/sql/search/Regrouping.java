@@ -65,7 +65,7 @@ record Regrouping(List<RexNode> keys, RexNode condition) {
             Formula counts = Formula.of(condition, execution);
             int[] ofFinerGroup = new int[batch.size()];
             for (int finer = 0; finer < ofFinerGroup.length; finer++) {
-                execution.nextRow();
+                execution.step();
                 Object[] row = GroupColumn.row(parts, finer);
                 ofFinerGroup[finer] = counts.holds(row) ? numberOf(Formula.evaluateAll(formulas, row)) : -1;
             }

@@ -5,7 +5,6 @@ import static io.diagon.error.SearchException.invalid;
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.json.Json;
 import io.diagon.index.Wildcards;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.sql.function.Scalar;
 import io.diagon.sql.value.RelTypes;
 import io.diagon.sql.value.Type;
@@ -31,7 +30,6 @@ public final class Relevance {
 
     static final String END = "\uE001";
 
-    private static final int MAX_TAGS = 200;
     private static final Map<String, String> OTHER_NAMES = Map.of(
             "matchquery",
             "match",
@@ -83,9 +81,6 @@ public final class Relevance {
      * @param highlights the column {@code _highlight}
      */
     public static RexNode highlight(RexNode highlights, String field, String before, String after) {
-        if (before.length() + after.length() > MAX_TAGS) {
-            throw invalid("the tags of [highlight] have at most [" + MAX_TAGS + "] characters");
-        }
         Scalar function = Scalar.internal("highlight" + List.of(field, before, after), Type.STRUCT, call -> {
             Map<String, Object> found = new TreeMap<>();
             ((Map<?, ?>) call.get(0))
@@ -113,8 +108,7 @@ public final class Relevance {
     /** @param arguments the type and the options */
     static Json query(String field, List<Object> arguments) {
         String type = Values.toText(arguments.getFirst());
-        Json options =
-                Json.parse(ByteString.copyFromUtf8(Values.toText(arguments.getLast())), MemoryAccount.ofDefinition());
+        Json options = Json.parse(ByteString.copyFromUtf8(Values.toText(arguments.getLast())));
         return Json.EMPTY_OBJECT.with(type, hasOneField(type) ? Json.EMPTY_OBJECT.with(field, options) : options);
     }
 }

@@ -76,7 +76,7 @@ public record Scan(Search search, List<Field> columns) implements Operator {
     private boolean emit(Cluster.Page page, Execution execution, Predicate<Object[]> sink) {
         HitValues values = new HitValues(search.table()::sourceReader, columns);
         for (Cluster.Hit hit : page.hits()) {
-            execution.nextRow();
+            execution.step();
             if (!sink.test(values.row(hit))) {
                 return false;
             }

@@ -100,7 +100,7 @@ public final class RowBuffer implements AutoCloseable {
         Cursor cursor = cursor();
         boolean goesOn = true;
         for (long i = 0; goesOn && i < size; i++) {
-            workspace.nextRow().run();
+            workspace.step().run();
             goesOn = sink.test(cursor.get(i));
         }
         clear();

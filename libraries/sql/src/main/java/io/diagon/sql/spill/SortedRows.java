@@ -68,7 +68,7 @@ public final class SortedRows implements AutoCloseable {
             if (runs.isEmpty()) {
                 sort();
                 return rows.stream().allMatch(row -> {
-                    workspace.nextRow().run();
+                    workspace.step().run();
                     return sink.test(row);
                 });
             }
@@ -109,7 +109,7 @@ public final class SortedRows implements AutoCloseable {
             }
         }
         for (Head head = heads.poll(); head != null; head = heads.poll()) {
-            workspace.nextRow().run();
+            workspace.step().run();
             if (!sink.test(head.row)) {
                 return false;
             }

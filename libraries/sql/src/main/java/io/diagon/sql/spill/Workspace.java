@@ -7,9 +7,9 @@ import io.diagon.memory.RequestMemory;
  * The heap and the file of the operators of one query.
  *
  * @param queryLimit the bytes of heap that the query may use
- * @param nextRow runs before a collection returns a row. It fails if the query is cancelled
+ * @param step runs before a collection returns a row. It fails if the query is cancelled
  */
-public record Workspace(RequestMemory memory, long queryLimit, SpillFile file, Runnable nextRow) {
+public record Workspace(RequestMemory memory, long queryLimit, SpillFile file, Runnable step) {
     private static final int MIN_SHARES_IN_THE_LIMIT = 128;
     private static final int HELD_PER_FREE = 2;
     private static final int MIN_FAN_OUT = 4;

@@ -2,7 +2,7 @@ package io.diagon.sql.syntax;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.memory.MemoryAccount;
+import io.diagon.memory.RequestScope;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,13 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The tokens of a query, and the position of its parser. */
 public final class Tokens {
-    private static final int MAX_TOKENS = 200_000;
 
     /** Bounds the recursion of the parser and of all later steps. */
     private static final int MAX_DEPTH = 128;
-
-    /** For a token and for the nodes of all trees that come from it. */
-    private static final int BYTES_OF_A_TOKEN = 600;
 
     private static final Pattern SPACE = Pattern.compile("\\s++|(#|--(?=\\s|$))[^\\n]*+|(?s)/\\*.*?\\*/");
     private static final Pattern PPL_SPACE = Pattern.compile("\\s++|(?<!:)//[^\\n]*+|(?s)/\\*.*?\\*/");
@@ -49,8 +45,7 @@ public final class Tokens {
      * @param values those of the question marks
      * @param maxDepth may lower the limit of levels; 0: it does not
      */
-    public Tokens(
-            QueryText text, Language language, List<@Nullable Object> values, int maxDepth, MemoryAccount memory) {
+    public Tokens(QueryText text, Language language, List<@Nullable Object> values, int maxDepth) {
         this.maxDepth = maxDepth == 0 ? MAX_DEPTH : Math.min(maxDepth, MAX_DEPTH);
         this.language = language;
         this.text = text;
@@ -66,10 +61,7 @@ public final class Tokens {
             if (query.startsWith("/*", start)) {
                 throw text.error(ErrorCode.PARSING, start, "the comment has no end");
             }
-            if (tokens.size() == MAX_TOKENS) {
-                throw text.error(ErrorCode.PARSING, start, "a query has at most [" + MAX_TOKENS + "] tokens");
-            }
-            memory.add(BYTES_OF_A_TOKEN, "query");
+            RequestScope.current().checkCancelled();
             tokens.add("'\"`".indexOf(query.charAt(start)) >= 0 ? quoted(start) : plain(matcher, start));
             if (tokens.getLast().is("?") && parameters.size() < values.size()) {
                 parameters.put(start, values.get(parameters.size()));

@@ -10,7 +10,6 @@ import io.diagon.dsl.json.Json;
 import io.diagon.dsl.query.QueryParser;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.script.Script;
@@ -103,11 +102,8 @@ public final class ResourceRules {
     /** Parses a {@code dls} query whose variables are replaced. */
     public static Query parseQuery(String json, IndexMapping mapping) {
         return QueryParser.parse(
-                Json.parse(ByteString.copyFromUtf8(json), MemoryAccount.ofDefinition()),
-                new QueryContext(
-                        new FieldCatalog(() -> List.of(mapping)),
-                        System.currentTimeMillis(),
-                        MemoryAccount.ofDefinition()));
+                Json.parseDefinition(ByteString.copyFromUtf8(json)),
+                new QueryContext(new FieldCatalog(() -> List.of(mapping)), System.currentTimeMillis()));
     }
 
     private static boolean hasScript(Query query) {

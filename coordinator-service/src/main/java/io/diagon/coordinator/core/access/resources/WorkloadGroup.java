@@ -6,7 +6,6 @@ import com.google.common.collect.Maps;
 import io.diagon.cluster.ClusterState;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.SearchException;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.memory.Sender;
 import io.diagon.protocol.cluster.Resource;
 import io.diagon.settings.ClusterSettings;
@@ -46,7 +45,7 @@ public record WorkloadGroup(String name, String mode, Map<String, Double> limits
 
     /** The JSON that the API shows. */
     public static Json definition(Resource stored) {
-        return Json.parse(stored.getDefinition(), MemoryAccount.ofDefinition());
+        return Json.parseDefinition(stored.getDefinition());
     }
 
     /** Fails if a value is missing or invalid. */

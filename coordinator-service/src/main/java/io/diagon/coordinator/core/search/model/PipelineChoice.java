@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.SearchException;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.StoredCode;
 import io.diagon.settings.IndexSettings;
@@ -36,9 +35,7 @@ public record PipelineChoice(
 
     /** @param definition as JSON; empty: no pipeline */
     public static PipelineChoice of(ByteString definition) {
-        return definition.isEmpty()
-                ? NONE
-                : new PipelineChoice(null, Json.parse(definition, MemoryAccount.ofDefinition()), true, null);
+        return definition.isEmpty() ? NONE : new PipelineChoice(null, Json.parse(definition), true, null);
     }
 
     /** Whether the request overrides the default pipeline of its indices. */

@@ -15,7 +15,6 @@ import io.diagon.coordinator.core.search.model.SearchPlan;
 import io.diagon.coordinator.core.search.model.ShardQueryResult;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.memory.HeapArrays;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.node.NodeFetchRequest;
 import io.diagon.protocol.search.ProfiledPart;
@@ -78,8 +77,7 @@ final class FetchPhase {
 
         ShardFetch add(ByteString response, boolean isAlone, RequestMemory memory) throws IOException {
             List<EncodedDocument> documents = new ArrayList<>();
-            ShardFetchResponse rest =
-                    EncodedDocument.readAll(response, !isAlone || HeapArrays.isHumongous(response.size()), documents);
+            ShardFetchResponse rest = EncodedDocument.readAll(response, !isAlone, documents);
             if (rest.hasProfile()) {
                 profiles.add(rest.getProfile());
             }
@@ -88,7 +86,7 @@ final class FetchPhase {
             }
             long bytes = 0;
             for (EncodedDocument document : documents) {
-                bytes += HeapArrays.bytes(document.bytes().size()) + OVERHEAD_BYTES;
+                bytes += document.bytes().size() + OVERHEAD_BYTES;
             }
             memory.add(bytes, "<fetch_results>");
             fetched.addAll(documents);

@@ -138,11 +138,8 @@ final class PhraseCollation {
         boolean lenientQueryStrings =
                 indices.stream().anyMatch(index -> IndexSettings.LENIENT_QUERY_STRINGS.in(index.getSettingsMap()));
         ShardSearchRequest search = plan.body().getShard();
-        QueryContext context = new QueryContext(
-                new FieldCatalog(() -> mappings),
-                search.getNowMillis(),
-                lenientQueryStrings,
-                plan.request().caller().memory());
+        QueryContext context =
+                new QueryContext(new FieldCatalog(() -> mappings), search.getNowMillis(), lenientQueryStrings);
         List<Query> queries = phrases.stream()
                 .map(phrase -> CollateParser.queryFor(
                         phrase.text(),

@@ -16,7 +16,6 @@ import io.diagon.coordinator.core.search.model.SearchPlan;
 import io.diagon.coordinator.core.search.model.ShardQueryResult;
 import io.diagon.dsl.search.SearchBodyParser;
 import io.diagon.error.RequestShape;
-import io.diagon.memory.HeapArrays;
 import io.diagon.protocol.node.NodeQueryRequest;
 import io.diagon.protocol.node.NodeResponse;
 import io.diagon.protocol.node.NodeStatisticsRequest;
@@ -136,7 +135,7 @@ public final class QueryPhase {
                     ShardQueryResult decoded = ShardQueryResult.decode(shard, node, result, keepsBytes);
                     if (decoded.hasLargeDocuments()) {
                         int bytes = decoded.documentBytes();
-                        plan.request().memory().add(keepsBytes ? HeapArrays.bytes(bytes) : bytes, "<documents>");
+                        plan.request().memory().add(bytes, "<documents>");
                     }
                     return aggregations.take(decoded);
                 },

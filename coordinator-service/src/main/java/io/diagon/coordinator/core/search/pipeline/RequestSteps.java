@@ -10,7 +10,6 @@ import io.diagon.dsl.query.QueryParser;
 import io.diagon.dsl.search.SearchBodyParser;
 import io.diagon.error.SearchException;
 import io.diagon.ingest.pipeline.ProcessorOptions;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.query.BoolQuery;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.script.Script;
@@ -79,8 +78,7 @@ final class RequestSteps {
                         false,
                         ClusterState.UNKNOWN,
                         VectorContext.NONE,
-                        IndexedDocuments.NONE,
-                        MemoryAccount.ofDefinition()));
+                        IndexedDocuments.NONE));
         return new Filter(query);
     }
 
@@ -148,6 +146,6 @@ final class RequestSteps {
     }
 
     static Json json(Object value) {
-        return Json.parse(JsonMaps.write(value), MemoryAccount.ofDefinition());
+        return Json.parse(JsonMaps.write(value));
     }
 }

@@ -7,7 +7,6 @@ import io.diagon.dsl.declaration.Members;
 import io.diagon.dsl.declaration.Place;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.RawJson;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.PartialAggregation;
 import io.diagon.protocol.aggregation.ScriptedMetricPartial;
@@ -51,8 +50,7 @@ final class ScriptedMetric {
             Script script = place.context().script(body.required(key), kind);
             Map<String, @Nullable Object> params = Scripts.params(script);
             if (shared != null) {
-                JsonMaps.readObject(ScriptParser.params("params", shared), MemoryAccount.ofDefinition())
-                        .forEach(params::putIfAbsent);
+                JsonMaps.readObject(ScriptParser.params("params", shared)).forEach(params::putIfAbsent);
             }
             return script.toBuilder().setParams(JsonMaps.write(params));
         };
@@ -66,8 +64,7 @@ final class ScriptedMetric {
     }
 
     private static double number(PartialAggregation result) {
-        if (JsonMaps.read(result.getScriptedMetric().getValue(), MemoryAccount.ofDefinition())
-                instanceof Number number) {
+        if (JsonMaps.read(result.getScriptedMetric().getValue()) instanceof Number number) {
             return number.doubleValue();
         }
         throw Metric.unknown(Metric.VALUE);

@@ -1,8 +1,8 @@
-package io.diagon.memory;
+package io.diagon.cluster;
 
 import com.google.protobuf.MessageLite;
-import io.diagon.cluster.ClusterState;
-import io.diagon.cluster.StoredObject;
+import io.diagon.memory.FairShare;
+import io.diagon.memory.Ledger;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.IndexTemplate;
 import io.diagon.protocol.cluster.StoredCode;

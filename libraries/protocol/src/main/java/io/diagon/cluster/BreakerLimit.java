@@ -1,6 +1,5 @@
-package io.diagon.memory;
+package io.diagon.cluster;
 
-import io.diagon.cluster.ClusterState;
 import io.diagon.settings.ClusterSettings;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
