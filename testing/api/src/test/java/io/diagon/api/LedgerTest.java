@@ -1,5 +1,6 @@
 package io.diagon.api;
 
+import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.testing.ClusterContents;
@@ -22,7 +23,7 @@ class LedgerTest extends SecureClusterTest {
     static final String ROLE = """
     {"cluster_permissions": ["cluster_composite_ops", "*scroll*", "*script/put", "*template*", "*/restore"],
      "index_permissions": [{"index_patterns": ["*"], "allowed_actions": ["*"]}], "workload_group": "%s"}""";
-
+    private static final String SLOW = "?wait_for_completion=false&requests_per_second=0.001";
     private static final Client GREEDY = Client.basic("greedy", PASSWORD);
     private static final Client OTHER = Client.basic("other", PASSWORD);
 
@@ -34,7 +35,7 @@ class LedgerTest extends SecureClusterTest {
 
     @BeforeEach
     void fillIndex() {
-        ADMIN.ok("POST", "/logs/_bulk?refresh", "{\"index\": {}}\n{}\n".repeat(1000));
+        ADMIN.ok("POST", "/logs/_bulk?refresh", "{\"index\": {}}\n{}\n".repeat(400));
     }
 
     @AfterEach
@@ -56,6 +57,10 @@ class LedgerTest extends SecureClusterTest {
         return entries(user).mapToLong(held -> held.path(item).asLong(0)).sum();
     }
 
+    private static String reindex(String source) {
+        return "{\"source\": {\"index\": \"logs\", \"size\": 1" + source + "}, \"dest\": {\"index\": \"copy\"}}";
+    }
+
     static Stream<Arguments> items() {
         String script = "{\"script\": {\"lang\": \"mustache\", \"source\": \"" + "x".repeat(10_000) + "\"}}";
         return Stream.of(
@@ -65,6 +70,7 @@ class LedgerTest extends SecureClusterTest {
                         "\"search.max_open_pit_context\": 10",
                         "/logs/_search/point_in_time?keep_alive=5m",
                         ""),
+                Arguments.of("background_tasks", "", "/_reindex" + SLOW, reindex("")),
                 Arguments.of("shards", "\"cluster.max_shards_per_node\": 14", "/new-#/_doc", "{}"),
                 Arguments.of("state_bytes", "\"cluster.max_state_size\": \"200kb\"", "/_scripts/new-#", script));
     }
@@ -85,6 +91,18 @@ class LedgerTest extends SecureClusterTest {
         OTHER.ok("POST", path.replace("#", "other"), body);
         assertThat(refusal).contains("one user or group gets only a share");
         assertThat(held("other", item)).isPositive().isLessThan(held("greedy", item));
+    }
+
+    @Test @Tag("full") void slicesGetOnlyAShareOfTheThreads() {
+        String remote = ", \"remote\": {\"host\": \"%s\", \"username\": \"admin\", \"password\": \"%s\"}"
+                .formatted(URL, PASSWORD);
+        for (int i = 0; i < 2; i++) {
+            GREEDY.ok("POST", "/_reindex" + SLOW + "&slices=100", reindex(remote));
+        }
+        Poll.until("the user has 80 % of the threads", () -> held("greedy", "threads") == 51);
+
+        OTHER.ok("POST", "/_reindex" + SLOW + "&slices=2", reindex(""));
+        Poll.until("the other user has a thread", () -> held("other", "threads") == 1);
     }
 
     @Test
