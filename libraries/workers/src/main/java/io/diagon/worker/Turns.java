@@ -43,7 +43,7 @@ final class Turns {
         }
     }
 
-    /** @param busy the tasks that have used CPU since the last call, or are paused */
+    /** @param busy the tasks that have used CPU since the last call and still run, or are paused */
     synchronized void update(List<WorkerTask> busy) {
         long now = System.nanoTime();
         busy.stream().filter(task -> !waiting.containsKey(task)).forEach(task -> computing.put(task, now));

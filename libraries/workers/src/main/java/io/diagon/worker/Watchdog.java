@@ -110,7 +110,7 @@ final class Watchdog {
             status.beat();
             LockSupport.parkNanos(tasks.isEmpty() ? IDLE_INTERVAL_NANOS : INTERVAL_NANOS);
             turns.update(tasks.values().stream()
-                    .filter(task -> task.measure() > 0 || task.isPaused())
+                    .filter(task -> (task.measure() > 0 && task.isRunnable()) || task.isPaused())
                     .toList());
             suspect = largestAllocator();
             checkTimes();
