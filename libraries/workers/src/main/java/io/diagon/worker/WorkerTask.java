@@ -225,8 +225,10 @@ public final class WorkerTask extends RequestScope {
         return threads.stream().anyMatch(usage -> CpuScheduler.isPaused(usage.thread));
     }
 
-/** A task that only wakes to look for its cancellation uses some CPU, but is hardly ever runnable. */
-synchronized boolean isRunnable() { return threads.stream().anyMatch(usage -> usage.thread.getState() == Thread.State.RUNNABLE); }
+    /** A task that only wakes to look for its cancellation uses some CPU, but is hardly ever runnable. */
+    synchronized boolean isRunnable() {
+        return threads.stream().anyMatch(usage -> usage.thread.getState() == Thread.State.RUNNABLE);
+    }
 
     /** Acts once, so that the task can still report its end. */
     synchronized void interrupt() {

@@ -1,6 +1,5 @@
 package io.diagon.api;
 
-import org.junit.jupiter.api.Tag;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.testing.ClusterContents;
@@ -12,6 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
@@ -93,7 +93,9 @@ class LedgerTest extends SecureClusterTest {
         assertThat(held("other", item)).isPositive().isLessThan(held("greedy", item));
     }
 
-    @Test @Tag("full") void slicesGetOnlyAShareOfTheThreads() {
+    @Test
+    @Tag("full")
+    void slicesGetOnlyAShareOfTheThreads() {
         String remote = ", \"remote\": {\"host\": \"%s\", \"username\": \"admin\", \"password\": \"%s\"}"
                 .formatted(URL, PASSWORD);
         for (int i = 0; i < 2; i++) {
