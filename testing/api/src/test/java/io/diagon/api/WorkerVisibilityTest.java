@@ -24,7 +24,7 @@ class WorkerVisibilityTest extends SecureClusterTest {
         ADMIN.ok("PUT", "/seen", """
             {"mappings": {"dynamic": false}}""");
         for (int i = 0; i < 3; i++) {
-            ADMIN.ok("POST", "/seen/_doc?refresh&pipeline=seen", "{\"text\": \"" + "x".repeat(500_000) + "\"}");
+            ADMIN.ok("POST", "/seen/_doc?refresh&pipeline=seen", "{\"text\": \"" + "x".repeat(3_000_000) + "\"}");
         }
     }
 
