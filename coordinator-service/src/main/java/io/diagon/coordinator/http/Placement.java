@@ -12,8 +12,8 @@ enum Placement {
     FRONT(Placement.MAX_BODY_BYTES),
     /** It runs in the front while it is small. */
     SMALL(64 << 10),
-    /** The same. The front passes documents on as bytes, so it takes more of them. */
-    SMALL_WRITE(Placement.MAX_BODY_BYTES),
+    /** The same. Beside twelve bulks of 2,000 documents, garbage collections paused a search for 275 ms. */
+    SMALL_WRITE(128 << 10),
     WORKER(-1);
 
     /** The front holds no more of any body. */

@@ -28,7 +28,7 @@ class WorkerRequestsTest extends SecureClusterTest {
         WORKERS.workers().forEach(worker -> ProcessHandle.of(worker.pid()).ifPresent(ProcessHandle::destroyForcibly));
         Poll.until("the worker has ended", () -> WORKERS.workers().isEmpty());
 
-        ADMIN.ok("POST", "/small/_bulk?refresh", bulk(2));
+        ADMIN.ok("POST", "/small/_bulk?refresh", bulk(1));
         ADMIN.ok("PUT", "/small/_settings", "{\"number_of_replicas\": 0}");
         ADMIN.ok("GET", "/_cat/indices?format=json", "");
         ADMIN.ok("GET", "/_nodes/stats", "");

@@ -140,8 +140,8 @@ public final class LocalCluster implements AutoCloseable {
                         "DIAGON_MASTER_OPTS",
                         "-Xmx307m" + ASSERTIONS,
                         "DIAGON_DATA_NODE_OPTS",
-                        "-Xmx256m -Ddiagon.native-memory.limit-bytes=" + (384 << 20)
-                                + " -Ddiagon.native-memory.process-limit-bytes=" + (921 << 20) + ASSERTIONS + ' '
+                        "-Xmx384m -Ddiagon.native-memory.limit-bytes=" + (576 << 20)
+                                + " -Ddiagon.native-memory.process-limit-bytes=" + (1382 << 20) + ASSERTIONS + ' '
                                 + jvmOptions,
                         "DIAGON_COORDINATOR_OPTS",
                         "-Xmx256m -Ddiagon.worker.total-memory=1536MB" + ASSERTIONS + ' ' + jvmOptions),

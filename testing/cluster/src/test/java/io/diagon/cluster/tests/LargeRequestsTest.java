@@ -14,6 +14,7 @@ import java.io.UncheckedIOException;
 import java.net.Socket;
 import java.net.URI;
 import java.net.URLEncoder;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collections;
@@ -34,12 +35,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLSocket;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -52,7 +55,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @Tag("full")
 class LargeRequestsTest {
-    private static final int REQUESTS = Integer.getInteger("large.requests", 20_000);
+    private static final int REQUESTS = Integer.getInteger("large.requests", 2000);
     private static final long REQUESTS_PER_SEED = 1_000_000;
     private static final int CLIENTS = Integer.getInteger("large.clients", 64);
     private static final int MEBIBYTES = 1536;
@@ -71,8 +74,11 @@ class LargeRequestsTest {
     private static RestClient other;
 
     @BeforeAll
-    static void start() {
-        cluster = LocalCluster.startLikeTheChart();
+    static void start(@TempDir Path directory) throws IOException {
+        cluster = LocalCluster.startLikeTheChart(
+                Boolean.getBoolean(PlantedFaults.NO_ACCOUNTS)
+                        ? PlantedFaults.install(directory) + " -D" + PlantedFaults.NO_ACCOUNTS + "=true"
+                        : "");
         admin = cluster.rest();
         // An endless sort takes minutes to fill the whole spill directory.
         admin.put("/_cluster/settings", "{\"persistent\": {\"plugins.query.spill_limit\": \"200mb\"}}");
@@ -127,8 +133,13 @@ class LargeRequestsTest {
         return client.send(parts[0], parts[1], parts[2].strip().replace("\\n", "\n"));
     }
 
-    @Test
-    void largeRequestsHarmNobodyElse() throws InterruptedException {
+    static LongStream seeds() {
+        return LongStream.range(0, Integer.getInteger("large.seeds", 10)).map(number -> Suite.seed() + number);
+    }
+
+    @ParameterizedTest
+    @MethodSource("seeds")
+    void largeRequestsHarmNobodyElse(long seed) throws InterruptedException {
         List<String> routes = requests("routes.txt");
         List<String> bodies = requests("large-requests.txt");
         Queue<String> failures = new ConcurrentLinkedQueue<>();
@@ -139,8 +150,7 @@ class LargeRequestsTest {
                     for (int n;
                             (n = next.getAndIncrement()) < REQUESTS
                                     && cluster.crashedNodes().isEmpty(); ) {
-                        Random random =
-                                new Random(new SplittableRandom(Suite.seed() * REQUESTS_PER_SEED + n).nextLong());
+                        Random random = new Random(new SplittableRandom(seed * REQUESTS_PER_SEED + n).nextLong());
                         List<String> from = random.nextInt(3) == 0 ? routes : bodies;
                         statuses.merge(
                                 sendEnlarged(n, from.get(random.nextInt(from.size())), random, failures),

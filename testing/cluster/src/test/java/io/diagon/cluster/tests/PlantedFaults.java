@@ -32,6 +32,9 @@ import java.util.zip.ZipEntry;
  * gets or returns a text that begins with its {@link #marker}. Workers inherit the agent.
  */
 public final class PlantedFaults implements ClassFileTransformer {
+    /** With this system property, the request breaker of a worker refuses nothing. */
+    static final String NO_ACCOUNTS = "large.no-accounts";
+
     static final List<String> FAULTS = List.of("loop", "array", "leak", "stack");
 
     private static final Set<String> PLACES =
@@ -67,6 +70,11 @@ public final class PlantedFaults implements ClassFileTransformer {
     @Override
     public byte[] transform(ClassLoader loader, String name, Class<?> old, ProtectionDomain domain, byte[] code) {
         String simpleName = name == null ? "" : name.substring(name.lastIndexOf('/') + 1);
+        if (simpleName.equals("BreakerLimit")
+                && Boolean.getBoolean(NO_ACCOUNTS)
+                && System.getProperty("diagon.worker-socket") != null) {
+            return withoutLimit(code);
+        }
         if (!PLACES.contains(simpleName) && !simpleName.equals("WorkerCommand")) {
             return null;
         }
@@ -80,6 +88,19 @@ public final class PlantedFaults implements ClassFileTransformer {
                 method.with(part);
             }
         }));
+    }
+
+    private static byte[] withoutLimit(byte[] breakerLimit) {
+        ClassFile files = ClassFile.of();
+        return files.transformClass(
+                files.parse(breakerLimit),
+                ClassTransform.transformingMethods(
+                        method -> method.methodName().equalsString("getAsLong"), (method, part) -> {
+                            if (part instanceof CodeModel) {
+                                method.withCode(
+                                        out -> out.loadConstant(1L << 50).lreturn());
+                            }
+                        }));
     }
 
     /** Passes each argument and each result that is an object to the hook. */
