@@ -844,10 +844,10 @@ spec:
                 - "10"
           resources:
             limits:
-              memory: 768Mi
+              memory: 1536Mi
             requests:
               cpu: 100m
-              memory: 384Mi
+              memory: 512Mi
           volumeMounts:
             - name: config
               mountPath: /etc/diagon
@@ -871,7 +871,7 @@ spec:
             sizeLimit: 512Mi
         - name: spill
           emptyDir:
-            sizeLimit: 11Gi
+            sizeLimit: 21Gi
         - name: secret-admin
           secret:
             items:

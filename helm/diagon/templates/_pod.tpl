@@ -114,10 +114,10 @@ spec:
       emptyDir:
         sizeLimit: {{ .role.tmpSizeLimit }}
     {{- with .role.spillSize }}
-    {{- /* Above the coordinator's own limit, so that a query fails before the pod is evicted. */}}
+    {{- /* Above the limits of the coordinator's two workers, so that a query fails before the pod is evicted. */}}
     - name: spill
       emptyDir:
-        sizeLimit: {{ trimSuffix "GB" . | add1 }}Gi
+        sizeLimit: {{ trimSuffix "GB" . | mul 2 | add1 }}Gi
     {{- end }}
     {{- range $name, $secret := $secrets }}
     - name: secret-{{ $name }}

@@ -954,7 +954,7 @@ spec:
                 - "10"
           resources:
             limits:
-              memory: 1Gi
+              memory: 1536Mi
             requests:
               cpu: 200m
               memory: 1Gi
@@ -984,7 +984,7 @@ spec:
             sizeLimit: 512Mi
         - name: spill
           emptyDir:
-            sizeLimit: 11Gi
+            sizeLimit: 21Gi
         - name: secret-admin
           secret:
             items:

@@ -391,7 +391,7 @@ spec:
                 - "10"
           resources:
             limits:
-              memory: 1Gi
+              memory: 1536Mi
             requests:
               cpu: 200m
               memory: 1Gi
@@ -412,7 +412,7 @@ spec:
             sizeLimit: 512Mi
         - name: spill
           emptyDir:
-            sizeLimit: 11Gi
+            sizeLimit: 21Gi
 ---
 # Source: diagon/templates/data-nodes.yaml
 apiVersion: apps/v1

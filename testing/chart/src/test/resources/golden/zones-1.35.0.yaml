@@ -1242,7 +1242,7 @@ spec:
                 - "10"
           resources:
             limits:
-              memory: 1Gi
+              memory: 1536Mi
             requests:
               cpu: 200m
               memory: 1Gi
@@ -1269,7 +1269,7 @@ spec:
             sizeLimit: 512Mi
         - name: spill
           emptyDir:
-            sizeLimit: 11Gi
+            sizeLimit: 21Gi
         - name: secret-admin
           secret:
             items:

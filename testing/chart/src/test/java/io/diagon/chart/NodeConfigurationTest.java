@@ -67,7 +67,7 @@ class NodeConfigurationTest {
         assertThat(render.one("Deployment", name).pod().toString())
                 .contains(
                         "{name=spill, mountPath=" + configuration(render, name, "diagon.sql.spill.directory") + "}",
-                        "{name=spill, emptyDir={sizeLimit=4Gi}}");
+                        "{name=spill, emptyDir={sizeLimit=7Gi}}");
     }
 
     @Test
