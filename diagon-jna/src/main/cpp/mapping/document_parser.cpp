@@ -323,6 +323,7 @@ class DocumentWalker {
                     "the coordinator did not know yet that [" + field.name + "] is a percolator field, try again");
       options_.index_query(schema_, field, queries[next_query_++].query(), sink_);
     } catch (const Error& error) {
+      if (error.code() == ErrorCode::kCircuitBreaking) throw;
       if (!options_.acknowledged) throw Error(ErrorCode::kMapperParsing, "failed to parse", error);
       sink_.ignored(field);
     }

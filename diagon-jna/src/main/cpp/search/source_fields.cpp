@@ -214,8 +214,9 @@ void SourceFieldFetcher::add_value(const Field& field, const Json& value, v1::Fi
       else
         parser.add(def, value);
     }
-  } catch (const Error&) {
+  } catch (const Error& error) {
     // A malformed value is not returned. Documents can have one from before a field was mapped.
+    if (error.code() == ErrorCode::kCircuitBreaking) throw;
   }
 }
 

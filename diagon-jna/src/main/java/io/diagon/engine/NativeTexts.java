@@ -23,7 +23,7 @@ public final class NativeTexts {
     public static final TextLibrary LIBRARY = new TextLibrary(WORKER);
 
     /** A text is on the heap as bytes, as characters and as tokens. */
-    private static final long MAX_REQUEST_BYTES =
+    static final long MAX_REQUEST_BYTES =
             Math.min(64 << 20, Runtime.getRuntime().maxMemory() / 16);
 
     private NativeTexts() {}

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
+import io.diagon.protocol.query.Query;
 import io.diagon.protocol.shard.ShardConfig;
 import io.diagon.protocol.write.WriteBatch;
 import io.diagon.protocol.write.WriteOperation;
@@ -93,6 +94,28 @@ class LoggedDefinitionTest {
         try (ShardEngine engine = open("promoted", false)) {
             assertThatThrownBy(() -> engine.write(batch.build())).isInstanceOf(SearchException.class);
             assertThat(engine.stats().getMaxSeqNo()).isZero();
+        }
+    }
+
+    @Test
+    void aReplayDropsNoPercolatorQueryThatTheLibraryRefuses() {
+        IndexMapping.Builder mapping = IndexMapping.newBuilder();
+        mapping.addPropertiesBuilder().setName("query").setType(FieldType.PERCOLATOR);
+        mapping.addPropertiesBuilder().setName("text").setType(FieldType.TEXT).setAnalyzer("german");
+        Query.Builder query = Query.newBuilder();
+        query.getMatchBuilder().setField("text").getQueryBuilder().setStringValue("a".repeat((int)
+                        NativeTexts.MAX_REQUEST_BYTES));
+        WriteBatch.Builder batch = WriteBatch.newBuilder().setOrigin(WriteOrigin.HISTORY);
+        batch.addOperationsBuilder()
+                .setId("id")
+                .setVersion(1)
+                .setSource(ByteString.copyFromUtf8("{\"query\": {}}"))
+                .addPercolatorQueriesBuilder()
+                .setField("query")
+                .setQuery(query.build().toByteString());
+        try (ShardEngine engine = NativeShardEngine.open(
+                directory, ShardConfig.newBuilder().setMapping(mapping).build())) {
+            assertThatThrownBy(() -> engine.write(batch.build())).hasMessageContaining("the heap is too small");
         }
     }
 

@@ -1,10 +1,12 @@
 package io.diagon.analysis;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import com.google.protobuf.ByteString;
 import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
 import io.diagon.memory.Ledger;
 import io.diagon.protocol.common.Failure;
@@ -16,6 +18,7 @@ import io.diagon.protocol.text.AnalyzerName;
 import io.diagon.protocol.text.TextRequest;
 import io.diagon.protocol.text.TextResponse;
 import io.diagon.protocol.text.Tokens;
+import io.diagon.protocol.worker.TextWork;
 import io.diagon.testing.Suite;
 import io.diagon.testing.WorldTexts;
 import io.diagon.worker.Supervisor;
@@ -247,6 +250,19 @@ class TextLibraryTest {
         }
 
         assertThat(tokenize(handle, "a").getEncoded().toStringUtf8()).endsWith("old");
+    }
+
+    @Test
+    void aLostFileMakesNoTextInvalid(@TempDir Path files) {
+        TextWork.Builder work = TextWork.newBuilder().setDefinitionId(-1);
+        work.getDefinitionBuilder()
+                .setDirectory(files.toString())
+                .setSettings(chain("tokenizer", "standard", "type", "stop", "stopwords_path", "lost"));
+        work.getTextBuilder().getTokenizeBuilder().addTexts(text("a"));
+
+        assertThat(catchThrowableOfType(SearchException.class, () -> WORKER.call("", work.build()))
+                        .code())
+                .isEqualTo(ErrorCode.CIRCUIT_BREAKING);
     }
 
     private static Arguments attack(String text, String reason, String filter, String... parameters) {

@@ -53,7 +53,7 @@ final class EngineDefinition {
             if (!needsWorker) {
                 throw failure;
             }
-            Thread.ofPlatform().name("diagon-mapping").daemon().start(() -> applyAndRelease(open));
+            Thread.ofPlatform().name("diagon-mapping").daemon().start(() -> applyInBackground(open));
         } finally {
             if (!needsWorker) {
                 applying.release();
@@ -61,19 +61,25 @@ final class EngineDefinition {
         }
     }
 
-    /** Precedes a replay, whose documents may need the mapping. */
+    /** Precedes a replay, whose documents may need the mapping. So it throws if the worker fails. */
     void applyNow(OpenedShard open) {
         applying.acquireUninterruptibly();
         applyAndRelease(open);
+    }
+
+    private void applyInBackground(@Nullable OpenedShard open) {
+        try {
+            applyAndRelease(open);
+        } catch (SearchException failure) {
+            LOG.warn("a shard can not apply its mapping yet [{}]", wanted.index.getName(), failure);
+        }
     }
 
     private void applyAndRelease(@Nullable OpenedShard open) {
         Wanted applied;
         try {
             applied = apply(open);
-        } catch (SearchException failure) {
-            LOG.warn("a shard can not apply its mapping yet [{}]", wanted.index.getName(), failure);
-            return;
+
         } finally {
             applying.release();
         }

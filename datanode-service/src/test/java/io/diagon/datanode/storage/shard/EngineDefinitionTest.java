@@ -1,6 +1,7 @@
 package io.diagon.datanode.storage.shard;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.reflect.Reflection;
 import io.diagon.analysis.TextCaller;
@@ -39,5 +40,19 @@ class EngineDefinitionTest {
 
         worker.complete(null);
         lifecycle.awaitMapping(2, 0, Duration.ofMinutes(1));
+    }
+
+    @Test
+    void noReplayBeginsWithAnOldMapping() {
+        SearchException failure = new SearchException(ErrorCode.CIRCUIT_BREAKING, "the worker has ended");
+        ShardEngine engine = Reflection.newProxy(ShardEngine.class, (_, _, _) -> {
+            throw failure;
+        });
+        EngineDefinition definition = new EngineDefinition(
+                IndexMetadata.getDefaultInstance(),
+                new ShardLifecycle(ShardId.getDefaultInstance(), new RefreshListeners()));
+
+        assertThatThrownBy(() -> definition.applyNow(new OpenedShard(engine, null, null, -1)))
+                .isSameAs(failure);
     }
 }

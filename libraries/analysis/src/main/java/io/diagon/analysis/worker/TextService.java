@@ -3,6 +3,7 @@ package io.diagon.analysis.worker;
 import com.google.common.base.Throwables;
 import io.diagon.analysis.lucene.LuceneAnalysis;
 import io.diagon.analysis.lucene.TokenWriter;
+import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestScope;
 import io.diagon.protocol.common.Failure;
@@ -20,6 +21,7 @@ import java.util.Arrays;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The work of a data node's worker. Its only state is caches, so it may end at any time. Thread-safe. */
 public final class TextService {
@@ -66,7 +68,7 @@ public final class TextService {
                             request.getMatch().getPattern(), request.getMatch().getText()));
             return;
         }
-        LuceneAnalysis analysis = analyzers.find(work);
+        LuceneAnalysis analysis = analysisOf(work);
         if (analysis == null) {
             result.setNeedsDefinition(true);
         } else if (work.hasBuild()) {
@@ -82,6 +84,19 @@ public final class TextService {
                     .setSlowNanos(budget.slowNanos());
         } else {
             tokenize(request.getTokenize(), analysis, budget, result.getTextBuilder());
+        }
+    }
+
+    /** The analyzers of a text were built before. A failure to build them again does not make the text invalid. */
+    private @Nullable LuceneAnalysis analysisOf(TextWork work) throws IOException {
+        try {
+            return analyzers.find(work);
+        } catch (IOException | RuntimeException failed) {
+            if (work.hasBuild()) {
+                throw failed;
+            }
+            throw new SearchException(
+                    ErrorCode.CIRCUIT_BREAKING, "the analyzers cannot be built again: " + reason(failed), failed);
         }
     }
 
