@@ -40,7 +40,7 @@ public final class Passwords implements AutoCloseable {
     /** bcrypt ignores the rest. */
     private static final int MAX_BYTES = 72;
 
-    /** Nobody guesses so many characters over a network. Once such a password is cached, it needs no turn. */
+    /** Such a password needs no turn at an address where it was right before. Guesses from there are not slowed. */
     private static final int LONG_PASSWORD = 24;
 
     private static final int FAILURES_OF_SUSPECT = 3;
@@ -58,6 +58,10 @@ public final class Passwords implements AutoCloseable {
     private final ExecutorService paced = threads("paced-password-checks", 1, 8);
     private final Cache<String, CompletableFuture<Boolean>> results =
             Caffeine.newBuilder().maximumSize(CACHED).executor(Runnable::run).build();
+    /** The long passwords that were right, by address and key. */
+    private final Cache<String, Boolean> withoutTurn =
+            Caffeine.newBuilder().maximumSize(CACHED).executor(Runnable::run).build();
+
     private final LongSupplier nanoClock;
     private final Cache<String, Guesses> guesses;
     private final Cache<String, Integer> failures;
@@ -113,7 +117,8 @@ public final class Passwords implements AutoCloseable {
         if (result != null
                 && result.state() == Future.State.SUCCESS
                 && result.resultNow()
-                && (password.length() >= LONG_PASSWORD || guesses.getIfPresent(client) == null)) {
+                && (guesses.getIfPresent(client) == null || withoutTurn.getIfPresent(address + key) != null)) {
+            rememberIfLong(address, key, password);
             return result;
         }
         // A guess counts before it is checked. Otherwise a client could try the cache without waiting for bcrypt.
@@ -124,9 +129,16 @@ public final class Passwords implements AutoCloseable {
                             if (rejected != null) {
                                 results.invalidate(key);
                             } else if (isRight) {
+                                rememberIfLong(address, key, password);
                                 tried.refund(key);
                             }
                         }));
+    }
+
+    private void rememberIfLong(String address, String key, String password) {
+        if (password.length() >= LONG_PASSWORD) {
+            withoutTurn.put(address + key, true);
+        }
     }
 
     private Guesses guessesOf(String client) {

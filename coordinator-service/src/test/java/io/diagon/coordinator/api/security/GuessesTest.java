@@ -42,7 +42,9 @@ class GuessesTest {
                         .isTrue();
                 for (int i = 0; i < 100; i++) {
                     var _ = passwords.check("proxy", hash, "wrong" + i, hash);
+                    var _ = passwords.check("stranger", hash, "wrong" + i, hash);
                 }
+                assertThat(passwords.check("stranger", hash, password, hash)).isCompletedExceptionally();
                 assertThat(passwords.check("proxy", hash, password, hash).state())
                         .isEqualTo(password.length() < 24 ? Future.State.FAILED : Future.State.SUCCESS);
             }
