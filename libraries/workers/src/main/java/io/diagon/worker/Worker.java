@@ -1,6 +1,7 @@
 package io.diagon.worker;
 
 import com.google.common.io.MoreFiles;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
@@ -36,7 +37,9 @@ public final class Worker {
     /** The first step of the main method. From now on, the process ends with its node. */
     public static Worker start() throws IOException {
         Worker worker = new Worker(new Watchdog(new StatusFile(socket())));
-        Thread.ofPlatform().name("worker-input").daemon().start(worker::readInput);
+        Thread input = Thread.ofPlatform().name("worker-input").daemon().start(worker::readInput);
+        // systemd and Ctrl-C signal all processes. The node still needs its worker for the running requests.
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> Uninterruptibles.joinUninterruptibly(input)));
         Thread.setDefaultUncaughtExceptionHandler((thread, failure) -> {
             if (failure instanceof OutOfMemoryError) {
                 worker.watchdog.haltForMemory();

@@ -121,6 +121,16 @@ class SupervisorTest {
     }
 
     @Test
+    void aSignalToAllProcessesOfTheNodeLetsCallsFinish() {
+        ProcessHandle worker = ProcessHandle.of(pidOf("")).orElseThrow();
+        WorkerCall call = callOf("", Duration.ofSeconds(1));
+        call.forbidRepeat();
+
+        assertThatThrownBy(() -> run(call, () -> "polite loop", worker::destroy))
+                .hasMessage(CancelReason.DEADLINE.toException().getMessage());
+    }
+
+    @Test
     void workThatIgnoresItsUserIsCancelled() {
         assertThatThrownBy(() -> run(callOf("sender", LONG), () -> "ignored cancel", () -> {}))
                 .hasMessageContaining("the task was cancelled");
