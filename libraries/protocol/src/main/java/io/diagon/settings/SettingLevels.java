@@ -14,6 +14,7 @@ public final class SettingLevels {
                     PolicySettings.ofVersion11(),
                     List.of(
                             ClusterSettings.PHASE_TOOK,
+                            ClusterSettings.REQUEST_TIMEOUT,
                             IndexSettings.MAX_POINT_IN_TIME_SLICES,
                             IndexSettings.ALLOWS_UNMAPPED_FIELDS,
                             IndexSettings.PRIMARIES_PER_NODE))

@@ -53,7 +53,11 @@ class ClusterSettingsChangeTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"search.max_open_scroll_context,500,501", "search.phase_took_enabled,false,true"})
+    @CsvSource({
+        "search.max_open_scroll_context,500,501",
+        "search.phase_took_enabled,false,true",
+        "cluster.request.timeout,10m,1m"
+    })
     void aValueThatOlderNodesWouldIgnoreWaitsForTheEndOfTheUpgrade(String name, String usual, String other) {
         StateLimits limits = new StateLimits(Map::of, 1 << 30);
         ClusterState old = ClusterState.of(

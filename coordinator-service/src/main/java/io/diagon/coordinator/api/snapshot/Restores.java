@@ -325,7 +325,7 @@ public final class Restores {
     /** Waits until every primary has started or has failed for good, and returns the state then. */
     public ClusterState await(List<String> indices) {
         for (String name : indices) {
-            while (!commands.await(state -> pending(state, name).findAny().isEmpty(), STALL)) {
+            while (!awaitPrimaries(name)) {
                 if (pending(commands.state(), name)
                         .allMatch(copy -> copy.getState() == ShardRouting.State.UNASSIGNED
                                 && System.currentTimeMillis() - copy.getUnassignedMillis() > STALL.toMillis())) {
@@ -334,6 +334,12 @@ public final class Restores {
             }
         }
         return commands.state();
+    }
+
+    /** A restore that renames waits in a worker, and may take longer than the deadline. */
+    private boolean awaitPrimaries(String index) {
+        RequestScope.current().renewDeadline();
+        return commands.await(state -> pending(state, index).findAny().isEmpty(), STALL);
     }
 
     private static Stream<ShardRouting> pending(ClusterState state, String name) {
