@@ -2,6 +2,7 @@ package io.diagon.coordinator.http;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.FairShare;
 import io.diagon.memory.RequestMemory;
 import io.diagon.memory.RequestScope;
 import io.diagon.worker.CancelReason;
@@ -16,6 +17,10 @@ import java.util.concurrent.atomic.AtomicReference;
 final class FrontScope extends RequestScope {
     /** The reserved bytes and the steps of a small request, together. */
     private static final long BUDGET = 8 << 20;
+    /** The same for all requests in progress: many small ones are large work too. */
+    static final long TOTAL_BUDGET = Math.max(2 * BUDGET, Runtime.getRuntime().maxMemory() / 8);
+    /** A request takes from the total in such steps, so most take nothing. */
+    private static final long STEP = 64 << 10;
 
     private enum State {
         /** The coordinator has no worker, or the request has no route yet. */
@@ -31,12 +36,17 @@ final class FrontScope extends RequestScope {
     private final AtomicLong spent = new AtomicLong();
     private volatile long renewedNanos;
     private volatile boolean isLate;
+    private final FairShare budgets;
+    private volatile long taken;
+    private boolean hasEnded;
 
     /** @param startNanos when the head of the request arrived */
-    FrontScope(long startNanos, RequestMemory request) {
+    FrontScope(long startNanos, RequestMemory request, FairShare budgets) {
         this.startNanos = startNanos;
         this.renewedNanos = startNanos;
         this.memory = request.part();
+        this.budgets = budgets;
+        memory.onClose(this::end);
     }
 
     long startNanos() {
@@ -86,9 +96,35 @@ final class FrontScope extends RequestScope {
     }
 
     @Override
+    @SuppressWarnings("ThreadPriorityCheck")
     public void spend(long steps) {
-        if (isInFront() && spent.addAndGet(steps) > BUDGET) {
-            requireWorker();
+        if (isInFront()) {
+            long total = spent.addAndGet(steps);
+            if (total > BUDGET || (total - taken >= STEP && !tryTakeUpTo(total))) {
+
+                requireWorker();
+            }
+        } else if (Thread.currentThread().isVirtual() && spent.addAndGet(steps) > BUDGET) {
+            spent.set(0);
+            Thread.yield(); // nothing preempts a virtual thread, and all requests share one carrier for each core
+        }
+    }
+
+    private synchronized boolean tryTakeUpTo(long total) {
+        if (hasEnded || total <= taken) {
+            return true;
+        }
+        boolean isGranted = budgets.tryAcquire(memory.user(), total - taken);
+        if (isGranted) {
+            taken = total;
+        }
+        return isGranted;
+    }
+
+    private synchronized void end() {
+        hasEnded = true;
+        if (taken > 0) {
+            budgets.release(memory.user(), taken);
         }
     }
 

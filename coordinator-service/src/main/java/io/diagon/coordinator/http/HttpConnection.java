@@ -42,6 +42,15 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
 
     private static final long MIN_BYTES_PER_SECOND = 1 << 10;
 
+    /** The decoder never shrinks its buffer, so a connection ends after a head that takes more heap. */
+    private static final int LARGE_HEAD_BYTES = 12 << 10;
+    /** The limit of connections bounds requests up to this size, so they need not contend for the breaker. */
+    private static final int UNPAID_BYTES = 4 << 10;
+    /** The heap of a decoded header, besides its text. */
+    private static final int HEADER_BYTES = 128;
+    /** The heap for a character of a URL that is split into lists. */
+    private static final int URL_CHAR_BYTES = 32;
+
     private final HttpConnections connections;
     private @Nullable ChannelHandlerContext context;
     private RequestHeads.@Nullable Counter headBytes;
@@ -65,6 +74,9 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
 
     /** Whether the last request was admitted for a user. */
     private volatile boolean isCounted;
+
+    /** The heap of the head of the last request. */
+    private volatile long headHeap;
 
     private boolean hasLoggedIn;
     private boolean isForManagement;
@@ -196,10 +208,10 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
             context().channel().config().setAutoRead(true); // Spring Boot's server turns it off for its own requests
         }
         boolean isOfUser = login.refusal() == null && !login.isGuest();
-        if (isOfUser) {
-            hasLoggedIn = true;
-            headBytes().clear();
-        }
+        hasLoggedIn |= isOfUser;
+        int wireBytes = RequestHeads.wireBytes(request);
+        headHeap = wireBytes + (long) HEADER_BYTES * request.headers().size();
+
         isRefused = !hasLoggedIn;
         Incoming started = new Incoming(request, login, connections.openBody(login), lastRead);
 
@@ -213,6 +225,14 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
             if (request.decoderResult().isFailure()) {
                 throw invalid("the request line is not valid");
             }
+            if (isOfUser) {
+                long heap = 2 * headHeap + (long) URL_CHAR_BYTES * request.uri().length();
+                if (heap > UNPAID_BYTES) {
+                    started.body().memory().add(heap, "<http_request>");
+                }
+                headBytes().admit(wireBytes);
+            }
+
             started.body().checkLength(HttpUtil.getContentLength(request, -1L));
             if (HttpUtil.is100ContinueExpected(request)) {
                 SearchException refusal = login.refusal();
@@ -259,7 +279,7 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
         }
         RequestBodies.Body body = current.body();
         if (!current.login().isGuest()) {
-            headBytes().clear(); // of the chunked encoding
+            headBytes().admit(0); // of the chunked encoding
             if (!current.isStreamed()
                     && connections.dispatcher().hasWorker()
                     && body.exceeds(Placement.MAX_BODY_BYTES, part.content())) {
@@ -292,9 +312,10 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
         // The heads of a guest count towards the limit of RequestHeads until its connection ends.
         boolean keepAlive = rejection == null
                 && (hasLoggedIn || !current.login().isGuest())
+                && headHeap <= LARGE_HEAD_BYTES
                 && !connections.stopping()
                 && HttpUtil.isKeepAlive(current.request());
-        FrontScope started = new FrontScope(current.since(), current.body().memory());
+        FrontScope started = new FrontScope(current.since(), current.body().memory(), connections.budgets());
         scope = started;
         HttpResponseStream response = new HttpResponseStream(this, current.request(), keepAlive);
         connections
@@ -316,7 +337,11 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
 
     @Override
     public ChannelFuture write(HttpObject part) {
-        return context().writeAndFlush(part);
+        long bytes =
+                headHeap + (part instanceof HttpContent body ? body.content().capacity() : 0);
+        ChannelFuture sent = context().writeAndFlush(part);
+        connections.unsent().add(sent, bytes);
+        return sent;
     }
 
     /** Sends the last part of a response and continues with the next request. */
@@ -326,14 +351,16 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
             context().executor().execute(() -> finish(last, keepAlive));
             return;
         }
-        ChannelFuture sent = context().writeAndFlush(last);
+        ChannelFuture sent = write(last);
         lastRead = System.nanoTime(); // a long request is no idle time
         isProcessing = false;
         processed = null;
         scope = null;
         if (keepAlive && !connections.stopping()) {
             drainQueue();
-        } else if (incoming == null) {
+        } else if (incoming == null || headHeap > LARGE_HEAD_BYTES) {
+            isClosing = incoming != null;
+
             dropQueue();
             sent.addListener(ChannelFutureListener.CLOSE);
         } else {

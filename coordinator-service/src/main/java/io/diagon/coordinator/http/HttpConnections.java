@@ -29,12 +29,14 @@ final class HttpConnections implements SmartLifecycle {
     /**
      * @param connections maximum number of open connections
      * @param headBytes of all request heads that have not logged in
+     * @param unsentBytes of all responses that wait for their clients
      * @param idleTimeout how long a connection may be idle between requests
      * @param readTimeout how long a client may send nothing within a request
      */
     record Limits(
             int connections,
             long headBytes,
+            long unsentBytes,
             Duration idleTimeout,
             Duration readTimeout,
             Supplier<Duration> requestTimeout) {}
@@ -44,7 +46,9 @@ final class HttpConnections implements SmartLifecycle {
     private final RequestBodies bodies;
     private final RequestBodies guestBodies;
     private final RequestHeads heads;
+    private final UnsentResponses unsent;
     private final FairShare busy;
+    private final FairShare budgets = new FairShare(() -> FrontScope.TOTAL_BUDGET);
     private final ConnectionStats stats;
     private final Limits limits;
     private final String managementPath;
@@ -72,6 +76,7 @@ final class HttpConnections implements SmartLifecycle {
         this.guestBodies = bodies.ofGuests();
         this.stats = stats;
         this.heads = new RequestHeads(limits.headBytes());
+        this.unsent = new UnsentResponses(limits.unsentBytes());
         this.limits = limits;
         this.managementPath = managementPath;
         this.timer = timer;
@@ -108,6 +113,14 @@ final class HttpConnections implements SmartLifecycle {
 
     RestSecurity security() {
         return security;
+    }
+
+    UnsentResponses unsent() {
+        return unsent;
+    }
+
+    FairShare budgets() {
+        return budgets;
     }
 
     RequestHeads heads() {

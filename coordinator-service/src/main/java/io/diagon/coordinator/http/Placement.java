@@ -19,6 +19,9 @@ enum Placement {
     /** The front holds no more of any body. */
     static final int MAX_BODY_BYTES = 1 << 20;
 
+    /** The items of a request repeat the values of its URL. So a longer one starts in the worker. */
+    static final int MAX_URL_LENGTH = 2 << 10;
+
     private static final Set<Action> OF_FRONT = EnumSet.of(
             Action.MAIN,
             Action.HEALTH,
@@ -58,8 +61,9 @@ enum Placement {
             "cluster:admin/*/wlm/*",
             "cluster:admin/*/get",
             "cluster:admin/*/delete");
-    /** These take texts and queries, and only their names are administrative. */
-    private static final Set<Action> OPEN_ENDED = EnumSet.of(Action.ANALYZE, Action.VALIDATE_QUERY, Action.REMOTE_INFO);
+    /** These take texts, patterns and queries, and only their names are administrative. */
+    private static final Set<Action> OPEN_ENDED =
+            EnumSet.of(Action.ANALYZE, Action.VALIDATE_QUERY, Action.GET_FIELD_MAPPING, Action.REMOTE_INFO);
 
     private final int maxBytes;
 

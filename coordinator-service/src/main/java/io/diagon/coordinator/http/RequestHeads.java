@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpServerCodec;
 import java.util.Comparator;
 import java.util.Set;
@@ -22,12 +23,25 @@ final class RequestHeads {
      */
     static final long DEFAULT_LIMIT = Runtime.getRuntime().maxMemory() / 200;
 
+    /** Spaces and the lengths of chunks are in no decoded message. So many such bytes of a user are ignored. */
+    private static final int FRAMING_BYTES = 128;
+
     private final long limit;
     private final AtomicLong total = new AtomicLong();
     private final Set<Counter> withBytes = ConcurrentHashMap.newKeySet();
 
     RequestHeads(long limit) {
         this.limit = limit;
+    }
+
+    /** The bytes of a head on the wire, at least. */
+    static int wireBytes(HttpRequest head) {
+        int bytes = head.method().name().length() + head.uri().length() + "  HTTP/1.1\r\n\r\n".length();
+        for (var headers = head.headers().iteratorCharSequence(); headers.hasNext(); ) {
+            var header = headers.next();
+            bytes += header.getKey().length() + header.getValue().length() + ":\r\n".length();
+        }
+        return bytes;
     }
 
     /** Counts the bytes that go into the HTTP decoder of a connection. */
@@ -42,6 +56,11 @@ final class RequestHeads {
     final class Counter extends ChannelInboundHandlerAdapter {
         private final Channel channel;
         private long bytes;
+        /** The size of the read that is being decoded; 0: none. */
+        private int reading;
+
+        private boolean hasAdmitted;
+
         /**
          * The part of the total. It follows {@link #bytes} after each read, so a request that logs in at once does not
          * change the total.
@@ -54,9 +73,12 @@ final class RequestHeads {
 
         @Override
         public void channelRead(ChannelHandlerContext ctx, Object message) {
-            bytes += ((ByteBuf) message).readableBytes();
+            reading = ((ByteBuf) message).readableBytes();
+            bytes += reading;
             ctx.fireChannelRead(message);
-            report(bytes);
+            reading = 0;
+            settle();
+
             while (total.get() > limit && closeLargest()) {}
         }
 
@@ -65,7 +87,25 @@ final class RequestHeads {
             bytes = Math.max(0, bytes - body);
         }
 
-        /** A request has logged in. */
+        /** A user answers for a message with a head of this size. The bytes that follow it still count. */
+        void admit(int head) {
+            subtract(head);
+            hasAdmitted = true;
+            if (reading > 0) {
+                bytes = Math.min(bytes, reading);
+            } else {
+                settle();
+            }
+        }
+
+        private void settle() {
+            if (hasAdmitted && bytes <= FRAMING_BYTES) {
+                bytes = 0;
+            }
+            hasAdmitted = false;
+            report(bytes);
+        }
+
         void clear() {
             bytes = 0;
             report(0);

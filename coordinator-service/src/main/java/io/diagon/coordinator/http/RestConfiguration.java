@@ -103,6 +103,7 @@ class RestConfiguration {
                 new HttpConnections.Limits(
                         maxConnections,
                         RequestHeads.DEFAULT_LIMIT,
+                        UnsentResponses.DEFAULT_LIMIT,
                         idle,
                         readTimeout,
                         () -> ClusterSettings.REQUEST_TIMEOUT.in(

@@ -209,6 +209,7 @@ final class RestDispatcher {
                     forwarded,
                     isRead || target.method() == RestMethod.GET || route.placement() == Placement.SMALL_WRITE);
             if (body.rest() == null
+                    && request.uri().length() <= Placement.MAX_URL_LENGTH
                     && decoder.isSmall(body.size(), route.placement().maxBytes())
                     && query.getOrDefault(GlobalParameters.FILTER_PATH.name(), "")
                                     .length()

@@ -10,9 +10,13 @@ import io.diagon.dsl.json.Json;
 import io.diagon.dsl.search.SearchBodyParser;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
+import io.diagon.memory.FairShare;
 import io.diagon.memory.RequestBreaker;
+import io.diagon.memory.RequestMemory;
+import io.diagon.memory.RequestScope;
 import java.util.Collections;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -21,6 +25,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 class FrontScopeTest {
     private static final String LONG_EXPANSION = "{'simple_query_string': {'query': '" + "a* ".repeat(3000)
             + "', 'fields': ['" + "f".repeat(10_000) + "']}}";
+
+    private final RequestMemory requests = new RequestBreaker(() -> Long.MAX_VALUE).open();
+    private final FairShare budgets = new FairShare(() -> 32 << 20);
 
     @ParameterizedTest
     @ValueSource(
@@ -71,6 +78,14 @@ class FrontScopeTest {
                 .isFalse();
     }
 
+    @Test
+    void manySmallRequestsMove() {
+        Runnable small = () -> RequestScope.current().spend(4 << 20);
+        assertThat(Stream.generate(() -> moves(small)).limit(9)).endsWith(false, true);
+        requests.close();
+        assertThat(budgets.used()).isZero();
+    }
+
     private static void parse(String body) {
         SearchBodyParser.parse(
                 Json.parse(ByteString.copyFromUtf8(body.replace('\'', '"'))),
@@ -78,8 +93,9 @@ class FrontScopeTest {
                 new QueryContext(new FieldCatalog(List::of), 0));
     }
 
-    private static boolean moves(Runnable work) {
-        FrontScope scope = new FrontScope(0, new RequestBreaker(() -> Long.MAX_VALUE).open());
+    private boolean moves(Runnable work) {
+
+        FrontScope scope = new FrontScope(0, requests, budgets);
         scope.limitToSmallWork(true);
         try {
             scope.run(work);

@@ -120,7 +120,12 @@ class HttpConnectionTest {
                         MAX_BYTES, new FairShare(() -> 10 * MAX_BYTES), new RequestBreaker(() -> MEMORY_BYTES)),
                 new ConnectionStats(),
                 new HttpConnections.Limits(
-                        10, MAX_HEAD_BYTES, Duration.ofHours(1), Duration.ofHours(1), () -> Duration.ofHours(1)),
+                        10,
+                        MAX_HEAD_BYTES,
+                        MEMORY_BYTES,
+                        Duration.ofHours(1),
+                        Duration.ofHours(1),
+                        () -> Duration.ofHours(1)),
                 "/actuator",
                 loop);
     }
@@ -304,6 +309,30 @@ class HttpConnectionTest {
                 })
                 .toList();
         assertThat(channels).extracting(Channel::isOpen).containsExactly(true, false, true);
+    }
+
+    @Test
+    void aUserPaysForTheHeadOfARequest() throws IOException {
+        send("GET /now HTTP/1.1\r\n" + "a:b\r\n".repeat(10_000) + "\r\n");
+        assertThat(received(text -> text.contains("\r\n\r\n"))).startsWith("HTTP/1.1 429");
+    }
+
+    @Test
+    void aLoginDoesNotCoverTheHeadsBehindIt() {
+        EmbeddedChannel channel = new EmbeddedChannel(
+                new HttpServerCodec(MAX_HEAD_BYTES, MAX_HEAD_BYTES, 8192), new HttpConnection(connections));
+        String request = "GET /later?n=" + "1".repeat(MAX_HEAD_BYTES / 2) + " HTTP/1.1\r\n\r\n";
+        channel.writeInbound(
+                Unpooled.copiedBuffer("GET /later HTTP/1.1\r\n\r\n" + request.repeat(3), StandardCharsets.US_ASCII));
+        assertThat(channel.isOpen()).isFalse();
+    }
+
+    @Test
+    void closesTheConnectionWhoseResponseHasWaitedLongest() {
+        List<EmbeddedChannel> channels =
+                Stream.generate(EmbeddedChannel::new).limit(3).toList();
+        channels.forEach(channel -> connections.unsent().add(channel.newPromise(), MEMORY_BYTES / 2));
+        assertThat(channels).extracting(Channel::isOpen).containsExactly(false, true, true);
     }
 
     @Test

@@ -10,7 +10,9 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.error.SearchException;
+import io.diagon.memory.MemoryAccount;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -61,20 +63,21 @@ final class CatResponse {
     private static RestResponse render(
             RestRequest request, CatTable table, String footer, Function<RestResponse.Body, RestResponse> asJson) {
         if (request.get(HELP, false)) {
-            return RestResponse.text(help(table));
+            return RestResponse.text(help(table, request.memory()));
         }
         table.setUnits(request.get(BYTES, ""), request.get(TIME, ""));
         table.sort(request.list(SORT));
         List<SelectedColumn> selected = table.select(request.list(COLUMNS));
         String format = request.get(GlobalParameters.FORMAT, "text").toLowerCase(Locale.ROOT);
         return switch (format) {
-            case "text", "txt" -> RestResponse.text(text(table, selected, request.get(HEADERS, false)) + footer);
+            case "text", "txt" ->
+                RestResponse.text(text(table, selected, request.get(HEADERS, false), request.memory()) + footer);
             case "json", "yaml", "cbor", "smile" -> asJson.apply(json -> json(table, selected, json));
             default -> throw SearchException.invalid("format is not supported [" + format + "]");
         };
     }
 
-    private static String text(CatTable table, List<SelectedColumn> selected, boolean headers) {
+    private static String text(CatTable table, List<SelectedColumn> selected, boolean headers, MemoryAccount memory) {
         List<List<String>> lines = new ArrayList<>();
         if (headers) {
             lines.add(selected.stream().map(SelectedColumn::header).toList());
@@ -90,6 +93,8 @@ final class CatResponse {
                 widths[i] = Math.max(widths[i], line.get(i).length());
             }
         }
+        // One long cell widens all lines. The text is copied to a string, and then to bytes.
+        memory.add(4L * lines.size() * (Arrays.stream(widths).sum() + widths.length), "<table>");
         StringBuilder out = new StringBuilder();
         for (List<String> line : lines) {
             for (int i = 0; i < widths.length; i++) {
@@ -125,7 +130,7 @@ final class CatResponse {
     }
 
     /** Lists the columns with their descriptions. */
-    private static String help(CatTable table) {
+    private static String help(CatTable table, MemoryAccount memory) {
         CatTable help = new CatTable(List.of(
                 Column.text("name", "", ""), Column.text("aliases", "", ""), Column.text("description", "", "")));
         for (Column column : table.columns()) {
@@ -134,6 +139,6 @@ final class CatResponse {
                     Cell.of("| " + (column.aliases().isEmpty() ? "-" : String.join(",", column.aliases()))),
                     Cell.of("| " + column.description())));
         }
-        return text(help, help.select(List.of()), false);
+        return text(help, help.select(List.of()), false, memory);
     }
 }

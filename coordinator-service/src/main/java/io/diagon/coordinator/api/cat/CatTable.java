@@ -6,9 +6,11 @@ import io.diagon.index.Wildcards;
 import io.diagon.settings.HumanReadable;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /** The table of a {@code _cat} response: all its columns and rows, before the request selects and sorts them. */
@@ -160,7 +162,7 @@ final class CatTable {
 
     /** @param names column names, aliases or patterns; empty for the default columns */
     List<SelectedColumn> select(List<String> names) {
-        List<SelectedColumn> selected = new ArrayList<>();
+        Set<SelectedColumn> selected = new LinkedHashSet<>();
         if (names.isEmpty()) {
             for (int i = 0; i < columns.size(); i++) {
                 if (columns.get(i).shownByDefault()) {
@@ -180,7 +182,7 @@ final class CatTable {
                 }
             }
         }
-        return selected;
+        return List.copyOf(selected);
     }
 
     /**

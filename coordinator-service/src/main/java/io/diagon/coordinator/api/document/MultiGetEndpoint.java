@@ -42,6 +42,8 @@ final class MultiGetEndpoint implements RestEndpoint {
     private record Item(GetItem item, SourceParameters source) {
         /** A name is in the list of each document, and in the encoded request. */
         private static final int NAME_BYTES = 16;
+        /** With its result or its error, which names the index. */
+        private static final int ITEM_BYTES = 256;
 
         static Item of(
                 String index,
@@ -49,6 +51,7 @@ final class MultiGetEndpoint implements RestEndpoint {
                 GetRequest.Document.Builder document,
                 SourceParameters source,
                 RequestMemory memory) {
+            memory.add(ITEM_BYTES + 2L * index.length(), "<documents>");
             source.storedFields().forEach(name -> memory.add(NAME_BYTES + name.length(), "<stored_fields>"));
             return new Item(new GetItem(index, routing, source.addTo(document).build()), source);
         }

@@ -16,6 +16,7 @@ import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.shard.ShardRecovery;
@@ -123,7 +124,7 @@ public final class ClusterTasks {
 
     private Map<String, Json> select(Node node, RestRequest request, boolean cancels) {
         if (node.getId().equals(stats.ownId())) {
-            return tasks.run(command(request, cancels));
+            return tasks.run(command(request, cancels), request.memory());
         }
         if (!node.getRolesList().contains(NodeRole.COORDINATOR)) {
             return Map.of();
@@ -174,7 +175,8 @@ public final class ClusterTasks {
 
     private @Nullable Json runHere(String id, boolean cancels, double rate) {
         return nodeId(id).equals(stats.ownId())
-                ? tasks.run(TaskCommand.of(id, cancels, rate)).get(id)
+                ? tasks.run(TaskCommand.of(id, cancels, rate), MemoryAccount.ofScope())
+                        .get(id)
                 : null;
     }
 

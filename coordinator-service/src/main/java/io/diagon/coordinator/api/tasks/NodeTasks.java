@@ -37,10 +37,12 @@ import org.springframework.stereotype.Component;
 final class NodeTasks {
     private static final Logger LOG = LoggerFactory.getLogger(NodeTasks.class);
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(1);
-    /** Of one worker. Requests have lower numbers than their parts, so they come first. */
+    /** Of one process. Requests have lower numbers than their parts, so they come first. */
     private static final int MAX_LISTED = 2000;
 
     private static final int MAX_FOLLOWED_BYTES = 32 << 10;
+    /** The heap of a description as a tree, for each byte of its JSON. */
+    private static final int TREE_FACTOR = 16;
     /** A character in JSON, if it is escaped. */
     private static final int MAX_CHAR_BYTES = 6;
 
@@ -65,7 +67,7 @@ final class NodeTasks {
     }
 
     /** Returns the selected tasks by id, after the change. */
-    Map<String, Json> run(TaskCommand command) {
+    Map<String, Json> run(TaskCommand command, MemoryAccount memory) {
 
         Map<String, Json> found =
                 new TreeMap<>(Comparator.comparingInt(String::length).thenComparing(id -> id));
@@ -76,11 +78,8 @@ final class NodeTasks {
             found.forEach((id, task) -> followed.computeIfPresent(
                     id, (_, _) -> shorten(task, MAX_FOLLOWED_BYTES).toBytes()));
         }
-        for (Task task : registry.all()) {
-            if (!found.containsKey(task.id()) && command.applyTo(task)) {
-                found.put(task.id(), describe(task, command.isDetailed()));
-            }
-        }
+        found.putAll(apply(command, registry.all().stream().filter(task -> !found.containsKey(task.id()))));
+
         // A task also runs while its worker is late, or its failure is not stored yet.
         followed.forEach((id, last) -> {
             Json task = found.containsKey(id) || !command.selectsId(id) ? null : parse(last);
@@ -93,14 +92,20 @@ final class NodeTasks {
                 }
             }
         });
+        memory.add((long) TREE_FACTOR * Json.object(found).toBytes().size(), "<tasks>");
         return found;
     }
 
     private Json runInWorker(TaskCommand command) {
-        List<Task> selected = Stream.concat(
-                        command.changes() ? Stream.empty() : registry.otherRequests().stream(), registry.all().stream())
-                .filter(command::applyTo)
-                .toList();
+        return Json.object(apply(
+                command,
+                Stream.concat(
+                        command.changes() ? Stream.empty() : registry.otherRequests().stream(),
+                        registry.all().stream())));
+    }
+
+    private static Map<String, Json> apply(TaskCommand command, Stream<Task> tasks) {
+        List<Task> selected = tasks.filter(command::applyTo).toList();
         int count = Math.min(selected.size(), MAX_LISTED);
         Map<String, Json> described = new HashMap<>();
         for (Task task : selected.subList(0, count)) {
@@ -108,7 +113,7 @@ final class NodeTasks {
                     task.id(),
                     shorten(describe(task, command.isDetailed()), NodeProcesses.MAX_ANSWER_BYTES / 2 / count));
         }
-        return Json.object(described);
+        return described;
     }
 
     /** Cuts the members whose size a client chooses, so no task pushes others out of a list. */
@@ -173,7 +178,7 @@ final class NodeTasks {
         Runnable release = worker.hold();
         try {
             while (followed.containsKey(id) && processes.workers().contains(worker)) {
-                var _ = run(TaskCommand.of(id, false, 0));
+                var _ = run(TaskCommand.of(id, false, 0), MemoryAccount.ofScope());
                 Uninterruptibles.sleepUninterruptibly(PROGRESS_INTERVAL);
             }
         } finally {

@@ -4,13 +4,12 @@ import io.diagon.coordinator.core.cluster.NodeClient.CallLimits;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
+import io.diagon.memory.CurrentUser;
+import io.diagon.memory.FairShare;
 import io.diagon.protocol.cluster.Node;
-import io.github.resilience4j.bulkhead.Bulkhead;
-import io.github.resilience4j.bulkhead.BulkheadConfig;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreakerConfig;
 import io.grpc.StatusRuntimeException;
-import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -25,13 +24,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * The circuit breaker and the bulkheads of one data node. Searches and writes have separate bulkheads, so that neither
  * can take all the capacity; they share the circuit breaker. Every call fails with a {@link SearchException}.
- * Thread-safe.
+ * A user gets only a share of a bulkhead. Thread-safe.
  */
 final class NodeGuard {
     private final Node node;
     private final CircuitBreaker breaker;
-    private final Bulkhead searches;
-    private final Bulkhead writes;
+    private final FairShare searches;
+    private final FairShare writes;
     private final UnresponsiveNodeDetector detector;
     private final CallLimits limits;
     private final Map<NodeChannel, LivenessCheck> liveness = new ConcurrentHashMap<>();
@@ -51,8 +50,8 @@ final class NodeGuard {
                         .automaticTransitionFromOpenToHalfOpenEnabled(true)
                         .permittedNumberOfCallsInHalfOpenState(2)
                         .build());
-        this.searches = bulkhead(node, limits.concurrentCalls());
-        this.writes = bulkhead(node, limits.concurrentWrites());
+        this.searches = new FairShare(limits::concurrentCalls);
+        this.writes = new FairShare(limits::concurrentWrites);
         this.detector = new UnresponsiveNodeDetector(limits.unresponsiveAfter().toNanos(), nanoTime);
         this.limits = limits;
         this.load = load;
@@ -64,22 +63,14 @@ final class NodeGuard {
         return breaker;
     }
 
-    private static Bulkhead bulkhead(Node node, int calls) {
-        return Bulkhead.of(
-                node.getName(),
-                BulkheadConfig.custom()
-                        .maxConcurrentCalls(calls)
-                        .maxWaitDuration(Duration.ZERO)
-                        .build());
-    }
-
     /** @param report reads the node's load from a response; null: the response does not contain it */
     <R> NodeCall<R> search(Supplier<NodeCall<R>> call, Function<R, NodeLoad.@Nullable Report> report) {
-        if (!searches.tryAcquirePermission()) {
+        String user = CurrentUser.name();
+        if (!searches.tryAcquire(user, 1)) {
             return rejectedByBulkhead();
         }
         if (!breaker.tryAcquirePermission()) {
-            searches.releasePermission();
+            searches.release(user, 1);
             return rejectedByBreaker();
         }
         long start = System.nanoTime();
@@ -90,7 +81,7 @@ final class NodeGuard {
         AtomicBoolean cancelled = new AtomicBoolean();
         CompletableFuture<R> response = started.response().handle((value, error) -> {
             long nanos = System.nanoTime() - start;
-            searches.onComplete();
+            searches.release(user, 1);
             if (error == null) {
                 onSuccess(nanos, report.apply(value));
                 return value;
@@ -109,7 +100,7 @@ final class NodeGuard {
 
     /** Whether no search or get is in flight. */
     boolean isIdle() {
-        return searches.getMetrics().getAvailableConcurrentCalls() == limits.concurrentCalls();
+        return searches.used() == 0;
     }
 
     /** Fails the call if its connection stops answering. */
@@ -138,7 +129,8 @@ final class NodeGuard {
         if (breaker.getState() == CircuitBreaker.State.OPEN) {
             return rejectedByBreaker();
         }
-        if (!writes.tryAcquirePermission()) {
+        String user = CurrentUser.name();
+        if (!writes.tryAcquire(user, 1)) {
             return rejectedByBulkhead();
         }
         long start = System.nanoTime();
@@ -146,7 +138,7 @@ final class NodeGuard {
         NodeCall<R> started = start(call);
         CompletableFuture<R> response = started.response().handle((value, error) -> {
             long nanos = System.nanoTime() - start;
-            writes.onComplete();
+            writes.release(user, 1);
             if (error == null) {
                 onResponse(nanos);
                 return value;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.diagon.coordinator.core.cluster.NodeClient.CallLimits;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.CurrentUser;
 import io.diagon.protocol.cluster.Node;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker;
 import io.github.resilience4j.circuitbreaker.CircuitBreaker.State;
@@ -12,6 +13,7 @@ import io.grpc.Status;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class NodeGuardTest {
@@ -37,6 +39,16 @@ class NodeGuardTest {
 
     private void answer(CompletableFuture<String> answer) {
         guard.search(() -> new NodeCall<>(answer, () -> {}), text -> null);
+    }
+
+    @Test
+    void oneUserCannotTakeAllCalls() {
+        Supplier<Boolean> isRejected =
+                () -> guard.search(() -> new NodeCall<>(new CompletableFuture<>(), () -> {}), _ -> null)
+                        .response()
+                        .isDone();
+        while (!CurrentUser.call("greedy", isRejected)) {}
+        assertThat(CurrentUser.call("other", isRejected)).isFalse();
     }
 
     private void seconds(long seconds) {
