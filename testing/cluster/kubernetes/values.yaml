@@ -11,8 +11,6 @@ master:
 coordinator:
   replicas: 2
 dataNode:
-  resources:
-    limits: {memory: 768Mi}
   persistence: {size: 2Gi}
 searchNodes:
   resources:
