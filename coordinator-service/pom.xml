@@ -136,6 +136,9 @@
       <plugin>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-maven-plugin</artifactId>
+        <configuration>
+          <mainClass>io.diagon.coordinator.CoordinatorApplication</mainClass>
+        </configuration>
       </plugin>
     </plugins>
   </build>

@@ -1,9 +1,9 @@
 package io.diagon.cluster.tests;
 
-import io.diagon.testing.Poll;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.testing.LocalCluster;
+import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
 import io.diagon.testing.RestClient.Response;
 import java.io.ByteArrayOutputStream;
@@ -184,11 +184,12 @@ class PlantedFaultsTest {
         cluster.rest().ok("DELETE", API + "rolesmapping/" + name, "");
         sender.get("/_plugins/_security/authinfo");
         other.post("/_plugins/_sql", "{\"query\": \"SELECT 1\"}");
-List<ProcessHandle> workers = cluster.workers("coordinator-0");
-byte[] tags = new byte[2_000_001];
+        List<ProcessHandle> workers = cluster.workers("coordinator-0");
+        byte[] tags = new byte[2_000_001];
         Arrays.fill(tags, 0, tags.length - 1, (byte) 0xC6);
-        HttpRequest request =
-                gzipped("/_plugins/_security/authinfo", "cbor", tags).timeout(Duration.ofSeconds(5)).build();
+        HttpRequest request = gzipped("/_plugins/_security/authinfo", "cbor", tags)
+                .timeout(Duration.ofSeconds(5))
+                .build();
         try (HttpClient http = client()) {
             IntStream.range(0, 36)
                     .mapToObj(_ -> http.sendAsync(request, HttpResponse.BodyHandlers.discarding())
@@ -197,11 +198,11 @@ byte[] tags = new byte[2_000_001];
                     .forEach(CompletableFuture::join);
         }
 
-        Poll.until("the decoders have ended with their worker", () -> !workers.stream().allMatch(ProcessHandle::isAlive));
+        Poll.until(
+                "the decoders have ended with their worker",
+                () -> !workers.stream().allMatch(ProcessHandle::isAlive));
         other.post("/_plugins/_sql", "{\"query\": \"SELECT 1\"}");
     }
-
-    
 
     @Test
     void sqlNestsMillionsOfSpaces() {
