@@ -313,6 +313,7 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
         boolean keepAlive = rejection == null
                 && (hasLoggedIn || !current.login().isGuest())
                 && headHeap <= LARGE_HEAD_BYTES
+                && (headBytes().peak() <= LARGE_HEAD_BYTES || !queued.isEmpty())
                 && !connections.stopping()
                 && HttpUtil.isKeepAlive(current.request());
         FrontScope started = new FrontScope(current.since(), current.body().memory(), connections.budgets());

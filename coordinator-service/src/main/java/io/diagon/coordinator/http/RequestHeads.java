@@ -60,6 +60,7 @@ final class RequestHeads {
         private int reading;
 
         private boolean hasAdmitted;
+        private long peak;
 
         /**
          * The part of the total. It follows {@link #bytes} after each read, so a request that logs in at once does not
@@ -98,11 +99,18 @@ final class RequestHeads {
             }
         }
 
+        /** The most bytes that have counted at a time. Unlike a decoded head, they include spaces and trailers. */
+        long peak() {
+            return peak;
+        }
+
         private void settle() {
             if (hasAdmitted && bytes <= FRAMING_BYTES) {
                 bytes = 0;
             }
             hasAdmitted = false;
+            peak = Math.max(peak, bytes);
+
             report(bytes);
         }
 

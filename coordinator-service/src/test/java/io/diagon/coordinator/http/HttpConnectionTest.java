@@ -318,6 +318,12 @@ class HttpConnectionTest {
     }
 
     @Test
+    void closesAConnectionWhoseDecoderHasGrown() throws IOException {
+        send("GET /now HTTP/1.1\r\na:" + " ".repeat(100_000) + "b\r\n\r\n");
+        assertThat(received(text -> text.endsWith("now "))).contains("connection: close");
+    }
+
+    @Test
     void aLoginDoesNotCoverTheHeadsBehindIt() {
         EmbeddedChannel channel = new EmbeddedChannel(
                 new HttpServerCodec(MAX_HEAD_BYTES, MAX_HEAD_BYTES, 8192), new HttpConnection(connections));
