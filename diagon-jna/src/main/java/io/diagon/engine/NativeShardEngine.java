@@ -156,7 +156,7 @@ public final class NativeShardEngine implements ShardEngine {
         Supplier<WriteBatchResult> write = () -> NativeCall.exchange(
                 batch,
                 (address, length, out) -> DiagonLibrary.diagon_shard_write(shard, address, length, out),
-                WriteBatchResult.parser());
+                batch.getOrigin() == WriteOrigin.PRIMARY ? new BatchResultParser() : WriteBatchResult.parser());
         return batch.getOrigin() == WriteOrigin.PRIMARY ? write.get() : TextCaller.essential(write);
     }
 

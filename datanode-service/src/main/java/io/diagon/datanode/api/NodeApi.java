@@ -37,6 +37,7 @@ import io.diagon.datanode.storage.shard.ShardRegistry;
 import io.diagon.engine.NativeTexts;
 import io.diagon.memory.Ledger;
 import io.diagon.memory.RequestBreaker;
+import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.shard.WorkloadUsage;
 import io.diagon.script.Scripts;
 import io.grpc.BindableService;
@@ -109,6 +110,10 @@ public final class NodeApi {
                 readers,
                 ledger);
         ShardStatistics statistics = new ShardStatistics(cache);
+        NativeTexts.WORKER.setOwners(index -> state.current()
+                .indices()
+                .getOrDefault(index, IndexMetadata.getDefaultInstance())
+                .getOwner());
         Scripts scripts = new Scripts(state::awaitVersion, NativeTexts.WORKER::trial);
         this.nodeStatistics = new NodeStatistics(sources, metrics.sampler(), scripts, storage.fileCache());
         this.sample = () -> nodeStatistics.sample(() ->

@@ -118,7 +118,7 @@ final class AnalyzerCalls {
     private TextResponse ask(@Nullable Analyzers analyzers, TextRequest request) {
         String owner = analyzers == null || request.hasDescribe()
                 ? TextWorker.sender()
-                : "index " + analyzers.index.getIndexName();
+                : worker.senderIn(analyzers.index.getIndexName());
         return call(owner, analyzers, TextWork.newBuilder().setText(request)).getText();
     }
 

@@ -19,6 +19,7 @@ import io.diagon.worker.WorkerCommand;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,7 @@ public final class TextWorker {
             new RequestBreaker(() -> Runtime.getRuntime().maxMemory() / 4);
 
     private volatile @Nullable Supervisor supervisor;
+    private volatile UnaryOperator<String> ownerOfIndex = _ -> "";
 
     /** Later work runs in child processes, until this process ends. Only the first call sets their heap. */
     public synchronized Supervisor useProcesses(long heapBytes, Ledger ledger) {
@@ -52,6 +54,24 @@ public final class TextWorker {
     /** The owner of work that no index defines. Unknown users are one owner, so new names gain them nothing. */
     public static String sender() {
         return "user " + Sender.current().user();
+    }
+
+    /** The function takes the name of an index, and returns its {@link Sender#owner}, or an empty text. */
+    public void setOwners(UnaryOperator<String> ownerOfIndex) {
+        this.ownerOfIndex = ownerOfIndex;
+    }
+
+    /**
+     * The owner of work with the analyzers of an index. The text or the analyzer may be at fault, so the pair of their
+     * users is blamed. More indices gain a user nothing, and neither user can move the other's own work.
+     */
+    String senderIn(String index) {
+        String user = Sender.current().user();
+        if (user.isEmpty()) {
+            return "index " + index;
+        }
+        String owner = Sender.of(ownerOfIndex.apply(index)).user();
+        return owner.equals(user) ? sender() : sender() + " in the indices of [" + owner + "]";
     }
 
     /** Lets a child process try work that the node must then do itself. Throws like {@link #call}. */

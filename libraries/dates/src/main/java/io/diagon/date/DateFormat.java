@@ -39,6 +39,7 @@ public final class DateFormat {
     /** Bounds the depth of optional sections, which the JDK parses recursively, and the size of the cache. */
     private static final int MAX_LENGTH = 1000;
 
+    private static final int MAX_LOCALE_LENGTH = 100;
     private static final int MAX_CACHED = 256;
 
     private record Key(String patterns, String locale) {}
@@ -88,6 +89,9 @@ public final class DateFormat {
     }
 
     private static Locale locale(String name) {
+        if (name.length() > MAX_LOCALE_LENGTH) {
+            throw invalid("a locale has more than [" + MAX_LOCALE_LENGTH + "] characters");
+        }
         try {
             return LocaleUtils.parse(name);
         } catch (RuntimeException invalid) {

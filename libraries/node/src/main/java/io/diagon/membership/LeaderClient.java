@@ -6,6 +6,8 @@ import io.diagon.cluster.FeatureGate;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
+import io.diagon.memory.RequestBreaker;
+import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.CommandResponse;
 import io.diagon.protocol.cluster.MasterServiceGrpc;
@@ -36,6 +38,7 @@ public final class LeaderClient implements AutoCloseable {
     private final Function<String, ManagedChannel> open;
     private final Supplier<ClusterState> known;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
+    private final RequestBreaker commands = new RequestBreaker(() -> 32 << 20);
     private final CountDownLatch closed = new CountDownLatch(1);
     /** The address of the last known leader; empty before the first call. */
     private volatile String current = "";
@@ -51,6 +54,11 @@ public final class LeaderClient implements AutoCloseable {
         this.known = known;
         this.addresses = addresses;
         this.open = open;
+    }
+
+    /** Pays for the heap that a user's command takes on the master, which has to parse it before it can refuse it. */
+    public RequestMemory commandMemory() {
+        return commands.open();
     }
 
     ClusterState knownState() {

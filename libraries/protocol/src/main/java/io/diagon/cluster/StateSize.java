@@ -1,13 +1,14 @@
 package io.diagon.cluster;
 
-import com.google.protobuf.MessageLite;
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.CacheLoader;
+import com.google.common.cache.LoadingCache;
+import com.google.protobuf.Message;
 import io.diagon.memory.FairShare;
 import io.diagon.memory.Ledger;
+import io.diagon.memory.MessageHeap;
 import io.diagon.protocol.cluster.IndexMetadata;
-import io.diagon.protocol.cluster.IndexTemplate;
 import io.diagon.protocol.cluster.StoredCode;
-import io.diagon.protocol.mapping.FieldMapping;
-import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.shard.WorkloadUsage;
 import io.diagon.settings.IndexSettings;
 import java.util.HashMap;
@@ -27,10 +28,12 @@ public record StateSize(long bytes, long openCopies, long codeBytes) {
     public static final List<Ledger.Item> ITEMS =
             List.of(Ledger.Item.SHARDS, Ledger.Item.STATE_BYTES, Ledger.Item.CODE_BYTES);
 
-    /** The heap of a parsed field and of a shard copy, without their texts. */
-    private static final int FIELD_BYTES = 250;
-
+    /** The heap of a shard copy. */
     private static final int COPY_BYTES = 300;
+
+    /** By identity. Most indices and objects stay the same from one state to the next. */
+    private static final LoadingCache<Message, Long> HEAP =
+            CacheBuilder.newBuilder().weakKeys().build(CacheLoader.from(message -> MessageHeap.of(message)));
 
     /** An idle shard counts without its replicas. */
     public static StateSize of(IndexMetadata index) {
@@ -41,18 +44,16 @@ public record StateSize(long bytes, long openCopies, long codeBytes) {
                                 .filter(upload -> upload.getMark().getIdle())
                                 .count();
         return new StateSize(
-                heap(index, index.getMapping()) + copies * COPY_BYTES + definitionOfShards(index),
+                HEAP.getUnchecked(index) + copies * COPY_BYTES + definitionOfShards(index),
                 index.getState() == IndexMetadata.State.OPEN ? copies : 0,
                 0);
     }
 
     /** An object has no shards. */
     public static StateSize of(StoredObject object) {
-        IndexMapping mapping = object.value() instanceof IndexTemplate template
-                ? template.getDefinition().getMapping()
-                : IndexMapping.getDefaultInstance();
+
         return new StateSize(
-                heap(object.value(), mapping),
+                HEAP.getUnchecked(object.value()),
                 0,
                 object.value() instanceof StoredCode code ? code.getSerializedSize() : 0);
     }
@@ -109,23 +110,5 @@ public record StateSize(long bytes, long openCopies, long codeBytes) {
                         + index.getAnalysis().getSerializedSize())
                 * (index.getNumberOfShards() - 1)
                 / 4;
-    }
-
-    /** An estimate in bytes. */
-    public static long heap(IndexMapping mapping) {
-        return heap(mapping, mapping);
-    }
-
-    /** A node holds a text twice while it receives or stores the state. */
-    private static long heap(MessageLite message, IndexMapping mapping) {
-        return 2L * message.getSerializedSize() + FIELD_BYTES * fields(mapping.getPropertiesList());
-    }
-
-    private static long fields(List<FieldMapping> siblings) {
-        long count = siblings.size();
-        for (FieldMapping field : siblings) {
-            count += field.getFieldsCount() + fields(field.getPropertiesList());
-        }
-        return count;
     }
 }

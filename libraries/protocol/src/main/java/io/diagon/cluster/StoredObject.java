@@ -1,7 +1,7 @@
 package io.diagon.cluster;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.MessageLite;
+import com.google.protobuf.Message;
 import com.google.protobuf.ProtocolMessageEnum;
 import io.diagon.protocol.cluster.ClusterStateMessage;
 import io.diagon.protocol.cluster.DeleteCodeCommand;
@@ -23,9 +23,9 @@ import org.jspecify.annotations.Nullable;
  * @param revision one more with each change; always 0 for a template
  * @param value an {@link IndexTemplate}, a {@link StoredCode}, a {@link Policy} or a {@link Resource}
  */
-public record StoredObject(String kind, String name, long revision, MessageLite value) {
+public record StoredObject(String kind, String name, long revision, Message value) {
     /** Reads the key and the revision from the value. */
-    public static StoredObject of(MessageLite value) {
+    public static StoredObject of(Message value) {
         return switch (value) {
             case IndexTemplate template -> new StoredObject(kindOf(template.getKind()), template.getName(), 0, value);
             case StoredCode code -> new StoredObject(kindOf(code.getKind()), code.getId(), code.getVersion(), value);
@@ -69,7 +69,7 @@ public record StoredObject(String kind, String name, long revision, MessageLite 
                 state.getResourcesList()));
     }
 
-    private static Stream<StoredObject> allOf(List<List<? extends MessageLite>> values) {
+    private static Stream<StoredObject> allOf(List<List<? extends Message>> values) {
         return values.stream().flatMap(List::stream).map(StoredObject::of);
     }
 

@@ -40,6 +40,12 @@ public final class IndexSettingRules {
             SORT_MISSING,
             SORT_MODE);
 
+    /** Every node parses the settings of an index again and again, and the master its filters for each shard. */
+    private static final int MAX_SETTINGS = 500;
+
+    private static final int MAX_CHARACTERS = 256 << 10;
+    private static final int MAX_ALLOCATION_CHARACTERS = 8 << 10;
+
     private IndexSettingRules() {}
 
     /** @throws SearchException ILLEGAL_ARGUMENT if settings contradict each other or the mapping */
@@ -58,6 +64,7 @@ public final class IndexSettingRules {
 
     /** @throws SearchException SETTINGS if a setting does not exist, ILLEGAL_ARGUMENT if a value is invalid */
     public static void checkNew(Map<String, String> settings) {
+        requireSmall(settings);
         settings.forEach((name, value) -> known(name).parse(value));
     }
 
@@ -66,6 +73,10 @@ public final class IndexSettingRules {
      * @param removed settings that are reset to their defaults
      */
     public static void checkUpdate(IndexMetadata index, Map<String, String> settings, List<String> removed) {
+        Map<String, String> after = new HashMap<>(index.getSettingsMap());
+        removed.forEach(after::remove);
+        after.putAll(settings);
+        requireSmall(after);
         settings.forEach((name, value) -> {
             checkChangeable(index, name);
             known(name).parse(value);
@@ -116,6 +127,25 @@ public final class IndexSettingRules {
         settings.putAll(changed);
         requireActiveShards(settings);
         return settings;
+    }
+
+    private static void requireSmall(Map<String, String> settings) {
+        if (settings.size() > MAX_SETTINGS) {
+            throw invalid("an index may have at most [" + MAX_SETTINGS + "] settings");
+        }
+        requireLength(settings, "index.", MAX_CHARACTERS);
+        requireLength(settings, "index.routing.allocation.", MAX_ALLOCATION_CHARACTERS);
+    }
+
+    private static void requireLength(Map<String, String> settings, String prefix, int limit) {
+        long length = settings.entrySet().stream()
+                .filter(setting -> setting.getKey().startsWith(prefix))
+                .mapToLong(setting ->
+                        (long) setting.getKey().length() + setting.getValue().length())
+                .sum();
+        if (length > limit) {
+            throw invalid("the settings [" + prefix + "*] have more than [" + limit + "] characters together");
+        }
     }
 
     private static void checkChangeable(IndexMetadata index, String name) {

@@ -1,5 +1,6 @@
 package io.diagon.master.allocation;
 
+import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.AllocationDecision;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
@@ -83,14 +84,7 @@ final class FilterDecider extends AllocationDecider {
                     case "_ip", "_host", "_host_ip", "_publish_ip" -> node.getHost();
                     default -> node.getAttributesOrDefault(attribute, "");
                 };
-        return Stream.of(patterns.split(",")).map(String::trim).anyMatch(pattern -> matchesPattern(pattern, value));
-    }
-
-    private static boolean matchesPattern(String pattern, String value) {
         return !value.isEmpty()
-                && value.matches(Stream.of(pattern.split("\\*", -1))
-                        .map(Pattern::quote)
-                        .reduce((a, b) -> a + ".*" + b)
-                        .orElse(""));
+                && Stream.of(patterns.split(",")).anyMatch(pattern -> Wildcards.matches(pattern.trim(), value));
     }
 }

@@ -10,6 +10,7 @@ import io.diagon.cluster.StateSize;
 import io.diagon.cluster.Uploads;
 import io.diagon.error.SearchException;
 import io.diagon.master.state.Decision;
+import io.diagon.memory.MessageHeap;
 import io.diagon.protocol.cluster.ChangeIndexStateCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.ManageIndexCommand;
@@ -53,7 +54,7 @@ public final class IndexChanges {
                 throw Resize.illegalState(
                         "the mapping of [" + index.getName() + "] cannot change during an unfinished resize");
             }
-            addedBytes += StateSize.heap(merged) - StateSize.heap(index.getMapping());
+            addedBytes += MessageHeap.of(merged) - MessageHeap.of(index.getMapping());
             StateLimits.requireRoomToDecide(addedBytes);
             long version = index.getMappingVersion() + 1;
             // The new index of a split gets the same documents, so it needs the same fields.
@@ -70,6 +71,7 @@ public final class IndexChanges {
 
     /** Skips unchanged indices. A setting that is invalid for one index fails the whole command. */
     public static Decision updateSettings(ClusterState state, UpdateIndexSettingsCommand command, long nowMillis) {
+        long addedBytes = 0;
         List<ClusterRecord> records = new ArrayList<>();
         for (String uuid : command.getIndexUuidsList()) {
             IndexMetadata before = InPlaceSplit.listed(state, find(state, uuid));
@@ -91,6 +93,9 @@ public final class IndexChanges {
                 }
                 var _ = SimilaritySettings.parse(settings);
                 records.addAll(withSettings(state, index, settings, nowMillis));
+                addedBytes += StateSize.of(records.getLast().getIndexPut()).bytes()
+                        - StateSize.of(before).bytes();
+                StateLimits.requireRoomToDecide(addedBytes);
             }
         }
         return new Decision(records);

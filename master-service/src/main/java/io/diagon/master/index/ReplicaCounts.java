@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 final class ReplicaCounts {
     private ReplicaCounts() {}
 
-    /** Returns the records for the changed index and its routing. */
+    /** Returns the records for the routing and, last, for the changed index. */
     static List<ClusterRecord> apply(ClusterState state, IndexMetadata index, long nowMillis) {
         List<ShardRouting> before = state.shards(index.getUuid());
         List<ShardRouting> after = new ArrayList<>();

@@ -2,7 +2,7 @@ package io.diagon.master.index;
 
 import static io.diagon.error.SearchException.invalid;
 
-import com.google.protobuf.MessageLite;
+import com.google.protobuf.Message;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.StoredObject;
 import io.diagon.error.ErrorCode;
@@ -61,7 +61,7 @@ public final class StoredObjectChanges {
         return remove(removed);
     }
 
-    static Decision remove(List<? extends MessageLite> values) {
+    static Decision remove(List<? extends Message> values) {
         return new Decision(values.stream()
                 .map(value -> StoredObject.of(value).removalRecord())
                 .toList());

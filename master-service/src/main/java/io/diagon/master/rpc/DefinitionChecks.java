@@ -6,6 +6,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
 import io.diagon.master.index.IndexDefinitions;
+import io.diagon.memory.CurrentUser;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.ShardRouting;
@@ -66,7 +67,9 @@ public final class DefinitionChecks implements CheckedCommands.Check, AutoClosea
                 var _ = ShardAdminServiceGrpc.newBlockingStub(
                                 channels.computeIfAbsent(address(node), key -> connect.apply(node)))
                         .withDeadlineAfter(changed.plain() ? CALL_SECONDS : ANALYSIS_SECONDS, TimeUnit.SECONDS)
-                        .checkDefinition(changed.definition());
+                        .checkDefinition(changed.definition().toBuilder()
+                                .setUser(CurrentUser.name())
+                                .build());
                 lastNodeId = node.getId();
                 return;
             } catch (StatusRuntimeException failure) {

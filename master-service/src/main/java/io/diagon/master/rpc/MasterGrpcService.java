@@ -39,6 +39,7 @@ import io.diagon.master.state.Decision.Decider;
 import io.diagon.master.state.RaftPeers;
 import io.diagon.master.state.ReplicatedLog;
 import io.diagon.master.state.SecurityChanges;
+import io.diagon.memory.CurrentUser;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.ClusterVersions;
 import io.diagon.protocol.cluster.CommandResponse;
@@ -220,8 +221,9 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
                 return answer;
             }
             String source = command.getKindCase().name().toLowerCase(Locale.ROOT);
-            CheckedCommands checked =
-                    new CheckedCommands((decider, timeout) -> queue.execute(source, decider, timeout), checks);
+            CheckedCommands checked = new CheckedCommands(
+                    (decider, timeout) -> queue.execute(source, decider, timeout),
+                    (seen, changed) -> CurrentUser.run(command.getOwner(), () -> checks.check(seen, changed)));
             ClusterState state;
             try {
                 Decider decider = decider(command);

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.MessageLite;
+import com.google.protobuf.Message;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.StoredObject;
 import io.diagon.protocol.cluster.GlobalState;
@@ -26,7 +26,7 @@ class StoredObjectChangesTest {
             .setDefinition(BODY)
             .build();
 
-    static Stream<MessageLite> objects() {
+    static Stream<Message> objects() {
         return Stream.of(
                 IndexTemplate.newBuilder()
                         .setKind(IndexTemplate.Kind.LEGACY)
@@ -47,7 +47,7 @@ class StoredObjectChangesTest {
 
     @ParameterizedTest
     @MethodSource("objects")
-    void eachKindIsPublishedSavedAndRemoved(MessageLite value) {
+    void eachKindIsPublishedSavedAndRemoved(Message value) {
         ClusterState state = put(ClusterState.UNKNOWN, value);
         StoredObject stored = state.objects().replacedBy(StoredObject.of(value)).orElseThrow();
         GlobalState.Builder snapshot = GlobalState.newBuilder();
@@ -71,7 +71,7 @@ class StoredObjectChangesTest {
                 .containsExactly(2L);
     }
 
-    private static ClusterState put(ClusterState state, MessageLite value) {
+    private static ClusterState put(ClusterState state, Message value) {
         return StoredObjectChanges.compareAndPut(state, StoredObject.of(value)).applyTo(state);
     }
 }

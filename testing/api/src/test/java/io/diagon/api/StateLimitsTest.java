@@ -47,6 +47,34 @@ class StateLimitsTest extends SharedClusterTest {
     }
 
     @Test
+    void manySmallValuesCountWithTheirHeap() {
+        rest.put("/_cluster/settings", "{\"persistent\": {\"cluster.max_state_size\": \"200kb\"}}");
+        String mapping = "{\"mappings\": {\"_source\": {\"excludes\": [" + "\"a\",".repeat(5000) + "\"a\"]}}}";
+        assertBadRequest("PUT", "/first", mapping, "cluster.max_state_size");
+    }
+
+    @Test
+    void anAllocationFilterDoesNotStopTheMaster() {
+        String filter = "{\"routing.allocation.exclude._id\": \"%s!\"}";
+        rest.put("/first", "{\"settings\": " + filter.formatted("*".repeat(100)) + "}");
+        rest.put("/first/_doc/1", "{}");
+        assertBadRequest("PUT", "/first/_settings", filter.formatted("a,".repeat(5000)), "characters together");
+    }
+
+    @Test
+    void nodesKeepNoHugeNames() {
+        String name = "x".repeat(30_000);
+        rest.put("/first", "");
+        rest.post("/first/_search", "{\"stats\": [\"" + name + "\", \"kept\"]}");
+        assertThat(rest.send("GET", "/first/_stats?groups=*", "").text())
+                .contains("kept")
+                .doesNotContain(name);
+
+        String date = "{\"properties\": {\"d\": {\"type\": \"date\", \"format\": \"MMM\", \"locale\": \"de_DE_%s\"}}}";
+        assertBadRequest("PUT", "/first/_mapping", date.formatted(name), "a locale has more than");
+    }
+
+    @Test
     void aRepositoryWithHugeSettingsIsRejected() {
         String body = "{\"type\": \"fs\", \"settings\": {\"location\": \"" + "a/".repeat(5000) + "\"}}";
         assertThat(rest.send("PUT", "/_snapshot/huge", body).text()).contains("its settings have more than");

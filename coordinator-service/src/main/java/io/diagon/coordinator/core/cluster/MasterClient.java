@@ -1,13 +1,12 @@
 package io.diagon.coordinator.core.cluster;
 
-import com.google.protobuf.Message;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.FeatureLevels;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.membership.LeaderClient;
 import io.diagon.membership.MasterAddresses;
-import io.diagon.memory.RequestBreaker;
+import io.diagon.memory.MessageHeap;
 import io.diagon.memory.RequestMemory;
 import io.diagon.memory.RequestScope;
 import io.diagon.memory.Sender;
@@ -20,7 +19,6 @@ import io.diagon.protocol.cluster.PendingTasksRequest;
 import io.diagon.protocol.cluster.PendingTasksResponse;
 import io.grpc.ManagedChannel;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -33,15 +31,6 @@ public final class MasterClient implements AutoCloseable {
 
     /** The health of a cluster matters most when its master fails, so it waits only briefly for the master. */
     private static final Duration HEALTH_TIME = Duration.ofSeconds(1);
-
-    /** The heap of a value in a parsed command, on average. */
-    private static final long VALUE_BYTES = 96;
-
-    /**
-     * The heap that the commands of this coordinator take on the master, which has to parse a command before it can
-     * refuse it.
-     */
-    private final RequestBreaker commandMemory = new RequestBreaker(() -> 32 << 20);
 
     private final ClusterStateWatcher watcher;
     private final LeaderClient leader;
@@ -90,9 +79,9 @@ public final class MasterClient implements AutoCloseable {
     public CommandResponse execute(ClusterCommand command, Duration limit) {
         long end = System.nanoTime() + limit.toNanos();
         CommandResponse answer;
-        try (RequestMemory memory = commandMemory.open()) {
+        try (RequestMemory memory = leader.commandMemory()) {
             if (!command.hasRestore()) { // its indices come from a repository, and there may be any number of them
-                memory.add(2L * command.getSerializedSize() + VALUE_BYTES * values(command), "<cluster_command>");
+                memory.add(MessageHeap.of(command), "<cluster_command>");
             }
             RequestScope.current().beforeChange();
             String owner = watcher.current().featureLevel() < FeatureLevels.VERSION_1_1
@@ -105,15 +94,6 @@ public final class MasterClient implements AutoCloseable {
         }
         awaitState(answer.getTerm(), answer.getVersion(), end);
         return answer;
-    }
-
-    private static long values(Object value) {
-        return switch (value) {
-            case Message message -> 1 + values(message.getAllFields().values());
-            case Collection<?> elements ->
-                elements.stream().mapToLong(MasterClient::values).sum();
-            default -> 1;
-        };
     }
 
     /** Calls the leader and retries until the limit has passed. */

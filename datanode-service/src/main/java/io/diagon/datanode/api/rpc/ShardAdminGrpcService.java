@@ -205,12 +205,10 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
 
     @Override
     public void checkDefinition(CheckDefinitionRequest request, StreamObserver<CheckDefinitionResponse> observer) {
-        Calls.answer(
-                observer,
-                () -> pools.analyze().call(() -> {
-                    ShardSettings.check(request, engines);
-                    return CheckDefinitionResponse.getDefaultInstance();
-                }));
+        Calls.answer(observer, () -> {
+            CurrentUser.run(request.getUser(), () -> pools.analyze().run(() -> ShardSettings.check(request, engines)));
+            return CheckDefinitionResponse.getDefaultInstance();
+        });
     }
 
     @Override

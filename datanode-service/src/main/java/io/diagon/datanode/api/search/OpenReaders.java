@@ -9,6 +9,8 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.FairShare;
 import io.diagon.memory.Ledger;
+import io.diagon.memory.RequestBreaker;
+import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.node.ListReadersResponse;
 import io.diagon.protocol.node.NodeQueryRequest;
 import io.diagon.protocol.node.OpenReadersRequest;
@@ -60,6 +62,10 @@ public final class OpenReaders {
     private final FairShare scrolls;
     private final FairShare pointsInTime;
 
+    /** Pays for the positions of scrolls, whose sort values may have any size. */
+    private final RequestBreaker positions =
+            new RequestBreaker(() -> Runtime.getRuntime().maxMemory() / 16);
+
     private final LongSupplier nanoTime;
     private final Map<String, OpenReader> readers = new ConcurrentHashMap<>();
 
@@ -88,7 +94,7 @@ public final class OpenReaders {
         private final boolean mayWait;
         private final int ordinal;
         private final ByteString pointInTime;
-        private final Runnable release;
+        private final RequestMemory memory;
         private volatile ByteString scrollPosition = ByteString.EMPTY;
         private final long opened;
         private long keepAliveNanos;
@@ -99,7 +105,7 @@ public final class OpenReaders {
                 ReaderLeases.Lease lease,
                 int ordinal,
                 ByteString pointInTime,
-                Runnable release,
+                RequestMemory memory,
                 long keepAliveNanos,
                 long now) {
             this.shard = shard;
@@ -107,7 +113,7 @@ public final class OpenReaders {
             this.mayWait = shard.remote().mayWait();
             this.ordinal = ordinal;
             this.pointInTime = pointInTime;
-            this.release = release;
+            this.memory = memory;
             this.keepAliveNanos = keepAliveNanos;
             this.opened = now;
             this.expiry = now + keepAliveNanos;
@@ -116,6 +122,12 @@ public final class OpenReaders {
         synchronized void touch(long newKeepAliveNanos, long now) {
             keepAliveNanos = Math.max(keepAliveNanos, newKeepAliveNanos);
             expiry = now + keepAliveNanos;
+        }
+
+        synchronized void moveTo(ByteString position) {
+            memory.add(position.size(), "<scroll_position>");
+            memory.release(scrollPosition.size());
+            scrollPosition = position;
         }
 
         synchronized void renew(long now) {
@@ -160,6 +172,8 @@ public final class OpenReaders {
                                     + ". This limit can be set by changing the ["
                                     + kind.limit().name() + "] setting.");
         }
+        RequestMemory memory = positions.open(user);
+        memory.onClose(() -> share.release(user, 1));
         String id = UUID.randomUUID().toString();
         readers.put(
                 id,
@@ -168,7 +182,7 @@ public final class OpenReaders {
                         lease,
                         ordinal,
                         request.getPointInTime(),
-                        () -> share.release(user, 1),
+                        memory,
                         Math.max(1, request.getKeepAliveMillis()) * 1_000_000L,
                         nanoTime.getAsLong()));
         counter(shard, request.getPointInTime()).begin(1);
@@ -247,7 +261,7 @@ public final class OpenReaders {
 
     /** Stores where the scroll continues. Fails if the reader is closed or its index is deleted. */
     public void setScrollPosition(String id, ByteString position) {
-        get(id).scrollPosition = position;
+        get(id).moveTo(position);
     }
 
     /** Uses a reader, and restarts its keep-alive time, which never becomes shorter. */
@@ -263,7 +277,7 @@ public final class OpenReaders {
         for (String id : ids) {
             OpenReader reader = readers.remove(id);
             if (reader != null) {
-                reader.release.run();
+                reader.memory.close();
                 reader.lease.close();
                 ShardCounters.Operation counter = counter(reader.shard, reader.pointInTime);
                 counter.end(1);

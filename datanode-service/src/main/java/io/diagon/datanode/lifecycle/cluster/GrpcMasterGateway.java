@@ -6,6 +6,8 @@ import io.diagon.cluster.Uploads;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.membership.LeaderClient;
+import io.diagon.memory.MessageHeap;
+import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.CommandResponse;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -56,7 +58,11 @@ public final class GrpcMasterGateway implements MasterGateway {
                         .setMapping(fields)
                         .setDynamic(true))
                 .build();
-        CommandResponse answer = master.execute(command, MAPPING_ATTEMPT, MAPPING_TIMEOUT);
+        CommandResponse answer;
+        try (RequestMemory memory = master.commandMemory()) {
+            memory.add(MessageHeap.of(command), "<cluster_command>");
+            answer = master.execute(command, MAPPING_ATTEMPT, MAPPING_TIMEOUT);
+        }
         if (answer.hasFailure()) {
             throw new SearchException(answer.getFailure());
         }

@@ -149,6 +149,9 @@ public final class DynamicMappingWriter {
      * @param proposed full names of the fields that were proposed for this document; kept for the next call
      */
     private void propose(ShardId shard, ShardEngine engine, IndexMapping needed, Set<String> proposed) {
+        if (needed.getSerializedSize() == 0) { // the engine's caller has not parsed it
+            throw SearchException.invalid("the new fields of the document are too many or too large");
+        }
         addNames(needed.getPropertiesList(), "", proposed);
         engine.applyMapping(mappings.apply(shard, needed));
     }

@@ -1,14 +1,17 @@
 package io.diagon.datanode.storage.shard;
 
+import io.diagon.memory.FairShare;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLongArray;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Counters of a shard since it was opened. */
 public final class ShardCounters {
@@ -62,8 +65,10 @@ public final class ShardCounters {
         }
     }
 
-    /** More groups are not counted, so that requests with ever new names do not fill the memory. */
-    private static final int MAX_GROUPS = 1000;
+    /** Further groups are not counted. They stay as long as the shard, and a node may have a thousand shards. */
+    private static final int MAX_BYTES_OF_GROUPS = 48 << 10;
+
+    private static final int GROUP_BYTES = 400;
 
     public final Operation index = new Operation();
     public final Operation delete = new Operation();
@@ -94,6 +99,7 @@ public final class ShardCounters {
     public final LongAdder requestCacheHits = new LongAdder();
     public final LongAdder requestCacheMisses = new LongAdder();
     private final Map<String, Group> groups = new ConcurrentHashMap<>();
+    private final FairShare groupBytes = new FairShare(() -> MAX_BYTES_OF_GROUPS);
     private final Group allSearches = new Group(query, suggest, fetch);
 
     /** The counters of one phase of a search: that of the shard, and that of each named group. */
@@ -102,9 +108,13 @@ public final class ShardCounters {
             return List.of(phase.apply(allSearches));
         }
         Stream<Group> named = names.stream()
-                .filter(name -> groups.size() < MAX_GROUPS || groups.containsKey(name))
-                .map(name -> groups.computeIfAbsent(name, _ -> new Group()));
+                .map(name -> groups.computeIfAbsent(name, this::newGroup))
+                .filter(Objects::nonNull);
         return Stream.concat(Stream.of(allSearches), named).map(phase).toList();
+    }
+
+    private @Nullable Group newGroup(String name) {
+        return groupBytes.tryAcquire(FairShare.NO_USER, GROUP_BYTES + 2L * name.length()) ? new Group() : null;
     }
 
     /** A live, read-only view, by the {@code stats} groups of the searches. */

@@ -35,6 +35,8 @@ public final class SearchBodyParser {
     /** The default of {@code track_total_hits}. Beyond this number the total is a lower bound. */
     private static final long DEFAULT_TRACK_TOTAL_HITS = 10_000;
 
+    private static final int MAX_STATS_GROUPS = 100;
+
     /** The query of a search that has none. */
     public static final Query DEFAULT_QUERY = Queries.matchAll();
 
@@ -169,7 +171,7 @@ public final class SearchBodyParser {
             case "pit" -> pointInTime(value, body);
             case "version" -> body.getFetchBuilder().setVersion(value.asBoolean());
             case "seq_no_primary_term" -> body.getFetchBuilder().setSeqNoAndPrimaryTerm(value.asBoolean());
-            case "stats" -> body.addAllStatsGroups(value.asTexts());
+            case "stats" -> body.addAllStatsGroups(statsGroups(value));
             case "ext" -> {} // ignored: parameters of plugins
             case "explain" -> body.getFetchBuilder().setExplain(value.asBoolean());
             case "include_named_queries_score" -> value.asBoolean(); // only the URL parameter has an effect
@@ -228,6 +230,14 @@ public final class SearchBodyParser {
     }
 
     /** Reads the number of hits to skip or to return. A negative number fails with ILLEGAL_ARGUMENT. */
+    private static List<String> statsGroups(Json value) {
+        List<String> groups = value.asTexts();
+        if (groups.size() > MAX_STATS_GROUPS) {
+            throw invalid("[stats] may have at most [" + MAX_STATS_GROUPS + "] groups");
+        }
+        return groups;
+    }
+
     private static int nonNegative(String key, Json value) {
         return value.asIntAtLeast(0, "[" + key + "] parameter cannot be negative, found [<value>]");
     }

@@ -1,0 +1,52 @@
+package io.diagon.memory;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
+import com.google.protobuf.WireFormat;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import java.io.IOException;
+
+/** Estimates the heap of a parsed message. With many small values, that is twenty times its encoded size. */
+public final class MessageHeap {
+    /** The headers of a text and its array, or the members that every message has. */
+    private static final int OBJECT_BYTES = 48;
+
+    private static final int MEMBER_BYTES = 3;
+
+    private MessageHeap() {}
+
+    /** Encodes the message, which is faster than reflection. */
+    public static long of(Message message) {
+        return of(message.getDescriptorForType(), message.toByteString());
+    }
+
+    /** Does not parse the message. Its bytes count twice, because a node also holds them while it sends or receives. */
+    public static long of(Descriptor type, ByteString encoded) {
+        try {
+            return 2L * encoded.size() + objects(type, encoded.newCodedInput());
+        } catch (IOException malformed) {
+            throw new SearchException(ErrorCode.INTERNAL, "a message is malformed [" + type.getName() + "]", malformed);
+        }
+    }
+
+    private static long objects(Descriptor type, CodedInputStream input) throws IOException {
+        long bytes = (long) MEMBER_BYTES * type.toProto().getFieldCount();
+        for (int tag = input.readTag(); tag != 0; tag = input.readTag()) {
+            FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+            boolean isObject = WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED;
+            bytes += isObject ? OBJECT_BYTES : 0;
+            if (isObject && field != null && field.getType() == FieldDescriptor.Type.MESSAGE) {
+                int outer = input.pushLimit(input.readRawVarint32());
+                bytes += objects(field.getMessageType(), input);
+                input.popLimit(outer);
+            } else {
+                input.skipField(tag);
+            }
+        }
+        return bytes;
+    }
+}
