@@ -2,12 +2,16 @@ package io.diagon.engine;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Empty;
 import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
+import com.google.protobuf.UnsafeByteOperations;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.MessageHeap;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
 import java.io.IOException;
@@ -32,9 +36,6 @@ final class NativeCall implements AutoCloseable {
     /** The part of a block that arguments leave free for the answer. */
     private static final int ANSWER_BYTES = CallMemory.BLOCK_BYTES / 2;
 
-    /** Larger answers are copied one at a time, because a breaker counts them only afterwards. */
-    private static final long LARGE_ANSWER_BYTES = Runtime.getRuntime().maxMemory() / 64;
-
     /** The largest answer that is copied to the heap. */
     private static final long MAX_ANSWER_BYTES =
             (long) Math.min(1 << 30, Runtime.getRuntime().maxMemory() * 0.4);
@@ -51,7 +52,7 @@ final class NativeCall implements AutoCloseable {
         int call(long address, long length, long out);
     }
 
-    static <T> T exchange(MessageLite request, Exchange function, Parser<T> parser) {
+    static <T extends Message> T exchange(MessageLite request, Exchange function, Parser<T> parser) {
         try (NativeCall call = new NativeCall()) {
             Argument argument = call.argument(request);
             Result out = call.answer();
@@ -69,7 +70,7 @@ final class NativeCall implements AutoCloseable {
     }
 
     /** Calls a function with the address of a {@code diagon_buffer} for its answer. */
-    static <T> T receive(LongToIntFunction function, Parser<T> parser) {
+    static <T extends Message> T receive(LongToIntFunction function, Parser<T> parser) {
         return exchange(Empty.getDefaultInstance(), (_, _, out) -> function.applyAsInt(out), parser);
     }
 
@@ -177,21 +178,21 @@ final class NativeCall implements AutoCloseable {
     /** Copies the answer to the heap, and frees the engine's memory of it. */
     ByteString takeBytes(Result answer) {
         try {
-            if (answer.answerLength() <= LARGE_ANSWER_BYTES) {
-                return ByteString.copyFrom(bytes(answer));
-            }
-            synchronized (NativeCall.class) {
-                return ByteString.copyFrom(bytes(answer));
-            }
+            AnswerMemory.reserve(answer.answerLength(), answer::answerLength);
+            return ByteString.copyFrom(bytes(answer));
         } finally {
             free(answer);
         }
     }
 
     /** Parses the answer, and frees the engine's memory of it. */
-    <T> T take(Result answer, Parser<T> parser) {
+    <T extends Message> T take(Result answer, Parser<T> parser) {
         try {
-            return parser.parseFrom(bytes(answer));
+            ByteBuffer encoded = bytes(answer);
+            AnswerMemory.reserve(
+                    encoded.remaining(),
+                    () -> MessageHeap.of(typeOf(parser), UnsafeByteOperations.unsafeWrap(encoded)));
+            return parser.parseFrom(encoded);
         } catch (InvalidProtocolBufferException e) {
             throw new SearchException(ErrorCode.INTERNAL, "the engine's answer is malformed", e);
         } finally {
@@ -238,6 +239,14 @@ final class NativeCall implements AutoCloseable {
             }
         }
         return (int) length;
+    }
+
+    private static Descriptor typeOf(Parser<? extends Message> parser) {
+        try {
+            return parser.parseFrom(ByteString.EMPTY).getDescriptorForType();
+        } catch (InvalidProtocolBufferException e) {
+            throw new IllegalStateException("no message has required fields", e);
+        }
     }
 
     private ByteBuffer bytes(Result answer) {

@@ -42,6 +42,10 @@ public final class NativeScripts {
     /** Each shard of a search copies a script with its parameters to the heap, and parses it there. */
     private static final long MAX_SCRIPT_BYTES = Runtime.getRuntime().maxMemory() / 64;
 
+    /** For all columns that a script reads of one block. */
+    private static final long MAX_COLUMN_BYTES =
+            Math.max(32 << 20, Runtime.getRuntime().maxMemory() / 8);
+
     private static final ScopedValue<NativeScripts> CURRENT = ScopedValue.newInstance();
     private static final long UPCALL = upcall();
 
@@ -128,6 +132,7 @@ public final class NativeScripts {
         private final MemorySegment scores;
         private final MemorySegment buckets;
         private final Map<String, BlockColumn> columns = new HashMap<>();
+        private long columnBytes;
 
         Call(MemorySegment members) {
             this.members = members;
@@ -172,7 +177,18 @@ public final class NativeScripts {
             // The engine frees these values before the end of the block.
             return field.equals("_source") || field.startsWith(STORED)
                     ? null
-                    : columns.computeIfAbsent(field, name -> read(name, 0, size));
+                    : columns.computeIfAbsent(field, this::readColumn);
+        }
+
+        private @Nullable BlockColumn readColumn(String field) {
+            if (columnBytes > MAX_COLUMN_BYTES) {
+                throw new SearchException(
+                        ErrorCode.SCRIPT,
+                        "the fields that a script reads have more than [" + MAX_COLUMN_BYTES + "] bytes");
+            }
+            BlockColumn column = read(field, 0, size);
+            columnBytes += column == null ? 0 : column.heapBytes();
+            return column;
         }
 
         @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.shard.AnalyzeRequest;
 import io.diagon.protocol.shard.AnalyzeResponse;
 import java.util.ArrayList;
@@ -61,6 +62,20 @@ class NativeCallTest {
                             failure -> assertThat(failure.code()).isEqualTo(ErrorCode.CIRCUIT_BREAKING))
                     .hasMessageContaining("data for [<engine_answer>]");
         }
+    }
+
+    @Test
+    void theObjectsOfALargeAnswerArePaidFor() {
+        AnalyzeRequest request =
+                AnalyzeRequest.newBuilder().addTexts("a ".repeat(9_000)).build();
+        MemoryAccount memory = MemoryAccount.upTo(1 << 20);
+        assertThat(NativeShardEngine.analyzeWithoutShard(request).getSerializedSize())
+                .isLessThan(1 << 19);
+        assertThatThrownBy(() -> AnswerMemory.charge(
+                        bytes -> memory.add(bytes, "<tokens>"),
+                        AnalyzeResponse::getSerializedSize,
+                        () -> NativeShardEngine.analyzeWithoutShard(request)))
+                .hasMessageContaining("data for [<tokens>]");
     }
 
     @Test

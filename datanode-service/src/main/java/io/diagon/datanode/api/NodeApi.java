@@ -178,7 +178,8 @@ public final class NodeApi {
                                 },
                                 statistics,
                                 nodeStatistics,
-                                pools),
+                                pools,
+                                breaker),
                         breaker),
                 new RepositoryGrpcService(storage.repositories(), storage.fileCache(), state::current),
                 new DanglingIndicesGrpcService(dangling));

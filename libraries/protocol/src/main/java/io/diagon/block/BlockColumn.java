@@ -39,6 +39,11 @@ public final class BlockColumn {
         return MemorySegment.ofAddress(address).reinterpret(bytes);
     }
 
+    /** The heap of the values. */
+    public long heapBytes() {
+        return (long) values.length * Long.BYTES;
+    }
+
     /** Decides how to read a value: STRING and IP need {@link #bytes}, and all other kinds are 64-bit words. */
     public ValueFormat.Kind kind() {
         return kind;

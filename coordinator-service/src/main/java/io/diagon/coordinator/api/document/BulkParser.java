@@ -11,6 +11,7 @@ import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.common.SourceFilter;
 import io.diagon.protocol.write.WriteOperation;
+import io.diagon.script.runtime.SharedJsonFactory;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -29,7 +30,7 @@ import tools.jackson.core.json.JsonReadFeature;
 /** Splits a bulk body into operations. Parses only the action lines; documents stay slices of the body. */
 public final class BulkParser {
     private static final JsonFactory FACTORY =
-            JsonFactory.builder().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS).build();
+            new SharedJsonFactory(JsonFactory.builder().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS));
     private static final byte NEWLINE = '\n';
     private static final long ONES = 0x0101010101010101L;
     /**

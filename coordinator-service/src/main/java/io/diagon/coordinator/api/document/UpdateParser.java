@@ -10,6 +10,7 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.common.SourceFilter;
 import io.diagon.protocol.script.Script;
 import io.diagon.protocol.write.Update;
+import io.diagon.script.runtime.SharedJsonFactory;
 import java.util.HashSet;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -24,7 +25,7 @@ import tools.jackson.core.json.JsonReadFeature;
 public final class UpdateParser {
 
     private static final JsonFactory FACTORY =
-            JsonFactory.builder().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS).build();
+            new SharedJsonFactory(JsonFactory.builder().enable(JsonReadFeature.ALLOW_JAVA_COMMENTS));
 
     private static final Set<String> NAMES =
             Set.of("doc", "upsert", "doc_as_upsert", "detect_noop", "_source", "script", "scripted_upsert");

@@ -3,8 +3,10 @@ package io.diagon.coordinator.core.worker;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.diagon.dsl.json.Json;
+import io.diagon.script.runtime.SharedJsonFactory;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
+import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.ValueDeserializer;
@@ -14,7 +16,7 @@ import tools.jackson.databind.module.SimpleModule;
 
 /** The format of the messages of {@link NodeProcesses}: records, collections and {@link Json}. */
 final class MessageJson {
-    private static final JsonMapper MAPPER = JsonMapper.builder()
+    private static final JsonMapper MAPPER = JsonMapper.builder(new SharedJsonFactory(JsonFactory.builder()))
             .addModule(new SimpleModule()
                     .addSerializer(Json.class, new ValueSerializer<>() {
                         @Override

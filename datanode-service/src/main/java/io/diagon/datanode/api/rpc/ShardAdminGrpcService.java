@@ -15,6 +15,8 @@ import io.diagon.datanode.storage.shard.ShardSettings;
 import io.diagon.engine.NativeTexts;
 import io.diagon.error.GrpcFailures;
 import io.diagon.memory.CurrentUser;
+import io.diagon.memory.MessageHeap;
+import io.diagon.memory.RequestBreaker;
 import io.diagon.metrics.HotThreads;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.shard.AnalyzeResponse;
@@ -37,8 +39,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Administrative requests, such as refresh, flush, force merge and statistics. Each shard waits for other nodes on a
@@ -58,6 +62,7 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
     private final ShardStatistics shardStatistics;
     private final NodeStatistics nodeStatistics;
     private final ThreadPools pools;
+    private final RequestBreaker breaker;
 
     public ShardAdminGrpcService(
             ShardRegistry shards,
@@ -67,7 +72,8 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
             Consumer<IndexShard> fileCache,
             ShardStatistics shardStatistics,
             NodeStatistics nodeStatistics,
-            ThreadPools pools) {
+            ThreadPools pools,
+            RequestBreaker breaker) {
         this.shards = shards;
         this.groups = groups;
         this.engines = engines;
@@ -76,6 +82,7 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
         this.shardStatistics = shardStatistics;
         this.nodeStatistics = nodeStatistics;
         this.pools = pools;
+        this.breaker = breaker;
     }
 
     @Override
@@ -191,16 +198,14 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
 
     @Override
     public void analyze(NodeAnalyzeRequest request, StreamObserver<AnalyzeResponse> observer) {
-        Calls.answer(
-                observer,
-                () -> CurrentUser.call(
-                        request.getUser(),
-                        () -> pools.analyze()
-                                .call(() -> request.hasShard()
-                                        ? shards.get(request.getShard())
-                                                .engine()
-                                                .analyze(request.getRequest())
-                                        : engines.analyze(request.getRequest()))));
+        Supplier<AnalyzeResponse> tokens = () -> request.hasShard()
+                ? shards.get(request.getShard()).engine().analyze(request.getRequest())
+                : engines.analyze(request.getRequest());
+        Calls.answerLater(observer, breaker, request, request.getUser(), memory -> {
+            memory.add(2 * MessageHeap.of(request), "<analyze>"); // the engine may pass the texts back
+            return CompletableFuture.completedFuture(
+                    pools.analyze().call(() -> memory.read("<analyze>", AnalyzeResponse::getSerializedSize, tokens)));
+        });
     }
 
     @Override

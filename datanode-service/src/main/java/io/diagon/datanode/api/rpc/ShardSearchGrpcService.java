@@ -87,7 +87,7 @@ public final class ShardSearchGrpcService extends ShardSearchServiceGrpc.ShardSe
 
     @Override
     public void collectStatistics(NodeStatisticsRequest request, StreamObserver<NodeResponse> observer) {
-        Calls.answerShards(observer, breaker, request, request.getUser(), _ -> fetch.statistics(request));
+        Calls.answerShards(observer, breaker, request, request.getUser(), memory -> fetch.statistics(request, memory));
     }
 
     @Override

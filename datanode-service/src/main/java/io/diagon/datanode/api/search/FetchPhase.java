@@ -143,7 +143,7 @@ public final class FetchPhase {
     }
 
     /** Collects term statistics. Returns one future for each target, in the order of the request. */
-    public List<CompletableFuture<ShardResult>> statistics(NodeStatisticsRequest request) {
+    public List<CompletableFuture<ShardResult>> statistics(NodeStatisticsRequest request, ResponseMemory memory) {
         Tasks tasks = new Tasks(request.getTargetsCount());
         return request.getTargetsList().stream()
                 .map(target -> answer(
@@ -152,7 +152,10 @@ public final class FetchPhase {
                                 tasks.of(target),
                                 () -> read(target, shard -> {
                                     try (ReaderLeases.Lease lease = readers.use(shard, target.getReaderId(), 0)) {
-                                        return lease.searcher().statistics(request.getShardSearchRequest());
+                                        return memory.read(
+                                                "<term_statistics>",
+                                                ByteString::size,
+                                                () -> lease.searcher().statistics(request.getShardSearchRequest()));
                                     }
                                 }))))
                 .toList();
@@ -173,9 +176,8 @@ public final class FetchPhase {
                 readers.existing(shard, fetch.getTarget().getReaderId(), fetch.getReaderGeneration())) {
             int[] docs =
                     fetch.getDocsList().stream().mapToInt(Integer::intValue).toArray();
-            ByteString documents = lease.searcher().fetch(request.getFetchSpec(), docs, cancellation);
-            memory.addDocuments(documents.size());
-            return documents;
+            return memory.readDocuments(
+                    ByteString::size, () -> lease.searcher().fetch(request.getFetchSpec(), docs, cancellation));
         } finally {
             long took = System.nanoTime() - start;
             for (ShardCounters.Operation counter : counters) {

@@ -393,7 +393,8 @@ public final class QueryPhase {
                     limitMillis = limitMillis == 0 ? CALLER_MILLIS : Math.min(limitMillis, CALLER_MILLIS);
                 }
                 long limit = limitMillis;
-                Supplier<ByteString> call = () -> searchEngine(lease, limit);
+                Supplier<ByteString> call =
+                        () -> shared.memory.read("<query_results>", ByteString::size, () -> searchEngine(lease, limit));
                 Attempt<ByteString> attempt = onCaller > 0 ? shortTasks.tryOnEventLoop(kind, call) : Attempt.of(call);
                 if (attempt instanceof Attempt.Again<ByteString>(Threads on)) {
                     return new Attempt.Again<>(on);
@@ -404,7 +405,6 @@ public final class QueryPhase {
                 if (onCaller > 0 && took >= TimeUnit.MILLISECONDS.toNanos(CALLER_MILLIS)) {
                     return IN_POOL; // the engine may have stopped before it had all hits
                 }
-                shared.memory.add(response.size(), "<query_results>");
                 if (shared.cached && !hasScripts) { // scripts may read the clock, and stored ones may change
                     cache.put(shard, lease.generation(), request, response);
                 } else {

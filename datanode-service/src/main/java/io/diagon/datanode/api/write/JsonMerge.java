@@ -5,6 +5,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.script.runtime.JsonMaps;
+import io.diagon.script.runtime.SharedJsonFactory;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -25,18 +26,16 @@ final class JsonMerge {
     private static final int SMALL_BYTES = 4 << 10;
     private static final int VALUE_BYTES = 80;
 
-    private final JsonFactory factory = JsonFactory.builder()
+    private final JsonFactory factory = new SharedJsonFactory(JsonFactory.builder()
             .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxStringLength(Integer.MAX_VALUE)
                     .maxNumberLength(MAX_NUMBER_LENGTH)
-                    .build())
-            .build();
+                    .build()));
 
     /** The engine sees only the merged document, so it cannot reject the duplicate names of a partial one. */
-    private final JsonFactory strict = factory.rebuild()
-            .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
-            .build();
+    private final JsonFactory strict =
+            new SharedJsonFactory(factory.rebuild().enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION));
 
     /** The merged document, or null if the partial one changes nothing. */
     @Nullable

@@ -7,6 +7,7 @@ import io.diagon.datanode.lifecycle.replication.PrimaryGroup;
 import io.diagon.datanode.storage.shard.DynamicMappingWriter;
 import io.diagon.datanode.storage.shard.IndexShard;
 import io.diagon.datanode.storage.shard.SlowLog;
+import io.diagon.engine.AnswerMemory;
 import io.diagon.engine.PreparedBatch;
 import io.diagon.engine.ShardEngine;
 import io.diagon.error.ErrorCode;
@@ -174,7 +175,9 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
         part.close();
         part = breaker.open();
         for (int runs = 0; runs < PART_RUNS && !isDone() && part.bytes() < 2 * PART_BYTES; runs++) {
-            next = run(next, endOfRun(next));
+            try (RequestMemory sources = breaker.open()) {
+                next = run(next, endOfRun(next), sources);
+            }
         }
     }
 
@@ -238,12 +241,12 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
     /**
      * Returns the position of the first operation that it has not applied, because its document was too much to read.
      */
-    private int run(int from, int to) {
+    private int run(int from, int to, MemoryAccount sources) {
         List<Integer> positions = new ArrayList<>(to - from);
         List<WriteOperation> batch = new ArrayList<>(to - from);
         Iterator<GetResponse.Document> documents;
         try {
-            documents = read(from, to).iterator();
+            documents = read(from, to, sources).iterator();
         } catch (SearchException tooLarge) {
             if (tooLarge.code() != ErrorCode.CIRCUIT_BREAKING) {
                 throw tooLarge;
@@ -291,18 +294,22 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
     }
 
     /** The first documents that the range reads; at least one if its first operation reads one. */
-    private List<GetResponse.Document> read(int from, int to) {
+    private List<GetResponse.Document> read(int from, int to, MemoryAccount memory) {
         GetRequest.Builder request = readRequest(from, to);
         if (request.getDocumentsCount() == 0) {
             return List.of();
         }
-        GetResponse response = pool.call(() -> engine.get(request.build()));
+        GetResponse response = get(request.build(), memory);
         if (response.getDocumentsCount() == 0 && readsDocument(operations.get(from))) {
-            part.add(2 * response.getNextSourceBytes(), LABEL);
             request.setMaxSourceBytes(response.getNextSourceBytes());
-            response = pool.call(() -> engine.get(request.build()));
+            response = get(request.build(), memory);
         }
         return response.getDocumentsList();
+    }
+
+    private GetResponse get(GetRequest request, MemoryAccount memory) {
+        return pool.call(() -> AnswerMemory.charge(
+                bytes -> memory.add(bytes, LABEL), GetResponse::getSerializedSize, () -> engine.get(request)));
     }
 
     private GetRequest.Builder readRequest(int from, int to) {

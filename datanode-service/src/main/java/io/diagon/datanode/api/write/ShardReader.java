@@ -224,9 +224,10 @@ public final class ShardReader {
             long nextBytes = 0;
             while (response.getDocumentsCount() < request.getDocumentsCount() && !memory.portionIsFull()) {
                 GetRequest rest = part(request, response.getDocumentsCount(), Math.max(PART_BYTES, nextBytes));
-                GetResponse part =
-                        shard.maintenance().guarded(() -> shard.engine().get(rest));
-                memory.addDocuments(part.getSerializedSize());
+                GetResponse part = shard.maintenance()
+                        .guarded(() -> memory.readDocuments(
+                                GetResponse::getSerializedSize,
+                                () -> shard.engine().get(rest)));
                 response.addAllDocuments(part.getDocumentsList());
                 nextBytes = part.getNextSourceBytes();
             }

@@ -1,8 +1,11 @@
 package io.diagon.datanode.base.admission;
 
+import io.diagon.engine.AnswerMemory;
 import io.diagon.memory.RequestMemory;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 
 /**
  * Counts the heap that one response takes until it is sent. Documents are sent in portions; the coordinator requests
@@ -32,10 +35,16 @@ public final class ResponseMemory implements AutoCloseable {
         return memory.part();
     }
 
-    /** Adds documents, which also count towards the portion. */
-    public void addDocuments(long bytes) {
-        memory.add(bytes, "<documents>");
-        documents.addAndGet(bytes);
+    /** Reads documents from an engine. They also count towards the portion. */
+    public <T> T readDocuments(ToLongFunction<T> size, Supplier<T> call) {
+        T answer = read("<documents>", size, call);
+        documents.addAndGet(size.applyAsLong(answer));
+        return answer;
+    }
+
+    /** Makes one call of an engine, and pays for its answer. */
+    public <T> T read(String label, ToLongFunction<T> size, Supplier<T> call) {
+        return AnswerMemory.charge(bytes -> memory.add(bytes, label), size, call);
     }
 
     /** The heap that is charged to this response so far. */

@@ -1,5 +1,6 @@
 package io.diagon.dsl.json;
 
+import io.diagon.script.runtime.SharedJsonFactory;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamWriteConstraints;
 import tools.jackson.core.json.JsonFactory;
@@ -10,7 +11,7 @@ import tools.jackson.core.json.JsonReadFeature;
  * accepted.
  */
 public final class DocumentJson {
-    public static final JsonFactory FACTORY = JsonFactory.builder()
+    public static final JsonFactory FACTORY = new SharedJsonFactory(JsonFactory.builder()
             .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxStringLength(Integer.MAX_VALUE)
@@ -20,8 +21,7 @@ public final class DocumentJson {
                     .build())
             .streamWriteConstraints(StreamWriteConstraints.builder()
                     .maxNestingDepth(Integer.MAX_VALUE)
-                    .build())
-            .build();
+                    .build()));
 
     private DocumentJson() {}
 }

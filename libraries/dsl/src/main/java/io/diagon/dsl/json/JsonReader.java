@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
+import io.diagon.script.runtime.SharedJsonFactory;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,12 +24,11 @@ final class JsonReader {
     /** Deeper bodies are rejected, because parsing them could overflow the stack. */
     private static final int MAX_DEPTH = 400;
 
-    private static final JsonFactory FACTORY = JsonFactory.builder()
+    private static final JsonFactory FACTORY = new SharedJsonFactory(JsonFactory.builder()
             .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
             .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
             .streamReadConstraints(
-                    StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
-            .build();
+                    StreamReadConstraints.builder().maxNestingDepth(MAX_DEPTH).build()));
 
     /** The average heap size of a value and of a member, without their text. */
     private static final int VALUE_BYTES = 96;

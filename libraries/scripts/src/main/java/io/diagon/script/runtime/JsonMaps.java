@@ -39,7 +39,7 @@ public final class JsonMaps {
     /** Deeper documents are rejected, because the code for them is recursive. */
     public static final int MAX_DEPTH = 1000;
 
-    private static final JsonFactory FACTORY = JsonFactory.builder()
+    private static final JsonFactory FACTORY = new SharedJsonFactory(JsonFactory.builder()
             .enable(JsonReadFeature.ALLOW_JAVA_COMMENTS)
             .streamReadConstraints(StreamReadConstraints.builder()
                     .maxStringLength(Integer.MAX_VALUE)
@@ -47,8 +47,7 @@ public final class JsonMaps {
                     .maxNestingDepth(MAX_DEPTH)
                     .build())
             .streamWriteConstraints(
-                    StreamWriteConstraints.builder().maxNestingDepth(MAX_DEPTH).build())
-            .build();
+                    StreamWriteConstraints.builder().maxNestingDepth(MAX_DEPTH).build()));
 
     /** A number that is written exactly as it was read. */
     public record SpelledNumber(String text) {}

@@ -2,6 +2,7 @@ package io.diagon.sql.function;
 
 import static io.diagon.error.SearchException.invalid;
 
+import io.diagon.script.runtime.SharedJsonFactory;
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
 import java.util.ArrayList;
@@ -15,13 +16,14 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.exc.InputCoercionException;
 import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.core.json.JsonFactory;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Functions of JSON in texts. A text that is no JSON gives null. */
 final class JsonFunctions {
 
-    private static final JsonMapper JSON = JsonMapper.builder()
+    private static final JsonMapper JSON = JsonMapper.builder(new SharedJsonFactory(JsonFactory.builder()))
             .enable(DeserializationFeature.USE_LONG_FOR_INTS, DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
             .build();
 
