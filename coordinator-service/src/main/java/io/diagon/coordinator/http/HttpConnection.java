@@ -390,7 +390,7 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
 
     @Override
     public boolean isMemoryShort() {
-        return connections.bodies().isMemoryShort();
+        return connections.isMemoryShort();
     }
 
     private boolean onLoop() {

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.http;
 
+import java.util.function.BooleanSupplier;
 import io.diagon.memory.FairShare;
 import io.diagon.memory.Ledger;
 import io.diagon.memory.RequestMemory;
@@ -27,6 +28,15 @@ final class HttpConnections implements SmartLifecycle {
     private static final int CLOSE_FRACTION = 16;
 
     /**
+     * A connection holds up to 100 KB that nothing counts: records of TLS, one read and a waiting thread. The JVM gives
+     * such buffers as much memory as the heap.
+     */
+    static final int DEFAULT_LIMIT = (int) Math.min(8192, Runtime.getRuntime().maxMemory() / (128 << 10));
+
+    /** The requests that each user may have in progress while the heap is nearly full. */
+    private static final int FEW_REQUESTS = 4;
+
+    /**
      * @param connections maximum number of open connections
      * @param headBytes of all request heads that have not logged in
      * @param unsentBytes of all responses that wait for their clients
@@ -39,7 +49,7 @@ final class HttpConnections implements SmartLifecycle {
             long unsentBytes,
             Duration idleTimeout,
             Duration readTimeout,
-            Supplier<Duration> requestTimeout) {}
+            Supplier<Duration> requestTimeout, BooleanSupplier isHeapFull) {}
 
     private final RestDispatcher dispatcher;
     private final RestSecurity security;
@@ -133,15 +143,14 @@ final class HttpConnections implements SmartLifecycle {
 
     /** Counts the connection for its user until the request ends. An idle one needs no share: it may be closed. */
     boolean tryOccupy(RequestMemory request) {
-        boolean isAdmitted = busy.tryAcquire(request.user(), 1);
+        boolean isAdmitted = (!limits.isHeapFull().getAsBoolean() || busy.heldBy(request.user()) < FEW_REQUESTS) && busy.tryAcquire(request.user(), 1);
         if (isAdmitted) {
             request.onClose(() -> busy.release(request.user(), 1));
         }
         return isAdmitted;
     }
 
-    RequestBodies bodies() {
-        return bodies;
+    boolean isMemoryShort() { return bodies.isMemoryShort() || limits.isHeapFull().getAsBoolean();
     }
 
     RestDispatcher dispatcher() {

@@ -1,5 +1,8 @@
 package io.diagon.coordinator.http;
 
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
+import io.netty.channel.Channel;
 import java.time.Duration;
 import org.springframework.boot.actuate.autoconfigure.web.ManagementContextConfiguration;
 import org.springframework.boot.actuate.autoconfigure.web.ManagementContextType;
@@ -12,11 +15,28 @@ import org.springframework.context.annotation.Bean;
  */
 @ManagementContextConfiguration(value = ManagementContextType.CHILD, proxyBeanMethods = false)
 class MetricsPortConfiguration {
+    private static final int MAX_CONNECTIONS = 256;
+
+    private final SequencedSet<Channel> open = new LinkedHashSet<>();
+
     @Bean
     WebServerFactoryCustomizer<NettyReactiveWebServerFactory> metricsServer() {
         RequestHeads heads = new RequestHeads(RequestHeads.DEFAULT_LIMIT);
         return factory -> factory.addServerCustomizers(server -> server.maxKeepAliveRequests(1)
                 .idleTimeout(Duration.ofSeconds(10))
-                .doOnChannelInit((_, channel, _) -> heads.count(channel)));
+                .doOnChannelInit((_, channel, _) -> { heads.count(channel); admit(channel); }));
+    }
+
+    /** Closes the oldest connection instead of the new one, which may be a probe. */
+    private synchronized void admit(Channel channel) {
+        open.add(channel);
+        channel.closeFuture().addListener(_ -> forget(channel));
+        if (open.size() > MAX_CONNECTIONS) {
+            var _ = open.removeFirst().close();
+        }
+    }
+
+    private synchronized void forget(Channel channel) {
+        open.remove(channel);
     }
 }

@@ -91,7 +91,7 @@ class RestConfiguration {
             ClusterStateWatcher watcher,
             @Value("${management.endpoints.web.base-path:/actuator}") String managementPath,
             ConnectionStats stats,
-            @Value("${diagon.http.max-connections:8192}") int maxConnections,
+            @Value("${diagon.http.max-connections:0}") int maxConnections,
             @Value("${diagon.http.idle-timeout:1h}") Duration idle,
             @Value("${diagon.http.read-timeout:20s}") Duration readTimeout) {
         return new HttpConnections(
@@ -100,14 +100,13 @@ class RestConfiguration {
                 ledger,
                 bodies,
                 stats,
-                new HttpConnections.Limits(
-                        maxConnections,
+                new HttpConnections.Limits(maxConnections > 0 ? maxConnections : HttpConnections.DEFAULT_LIMIT,
                         RequestHeads.DEFAULT_LIMIT,
                         UnsentResponses.DEFAULT_LIMIT,
                         idle,
                         readTimeout,
                         () -> ClusterSettings.REQUEST_TIMEOUT.in(
-                                watcher.current().settings())),
+                                watcher.current().settings()), HeapAlarm.OF_PROCESS::isOn),
                 security.isPresent() ? "" : managementPath,
                 loops.onServer(LoopResources.DEFAULT_NATIVE));
     }

@@ -1,5 +1,7 @@
 package io.diagon.coordinator.http;
 
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.coordinator.api.security.Authenticator;
@@ -56,7 +58,8 @@ class HttpConnectionTest {
     private final HttpConnections connections = connections();
     private final CountDownLatch abandoned = new CountDownLatch(1);
     private final StringBuilder received = new StringBuilder();
-    private Channel server;
+    private volatile boolean isHeapFull;
+private Channel server;
     private Socket client;
 
     private record Refused(SearchException refusal) implements RestSecurity.Login {
@@ -125,7 +128,7 @@ class HttpConnectionTest {
                         MEMORY_BYTES,
                         Duration.ofHours(1),
                         Duration.ofHours(1),
-                        () -> Duration.ofHours(1)),
+                        () -> Duration.ofHours(1), () -> isHeapFull),
                 "/actuator",
                 loop);
     }
@@ -209,8 +212,7 @@ class HttpConnectionTest {
         return client.getInputStream().read() < 0;
     }
 
-    @Test
-    void oneUserCannotOccupyAllConnections() throws IOException {
+    @ParameterizedTest @CsvSource({"false, 8", "true, 4"}) void oneUserCannotOccupyAllConnections(boolean isFull, int admitted) throws IOException { isHeapFull = isFull;
         String upload = "POST /echo HTTP/1.1\r\nuser: %s\r\nExpect: 100-continue\r\nContent-Length: 1\r\n\r\n";
         List<Socket> sockets = new ArrayList<>();
         List<String> statuses = new ArrayList<>();
@@ -222,7 +224,7 @@ class HttpConnectionTest {
             socket.close();
         }
 
-        assertThat(statuses.subList(8, 20)).containsOnly("HTTP/1.1 429");
+        assertThat(statuses.subList(admitted, 20)).containsOnly("HTTP/1.1 429");
         assertThat(statuses.getLast()).isEqualTo("HTTP/1.1 100");
     }
 

@@ -125,6 +125,11 @@ public final class FairShare {
         return used.get();
     }
 
+    /** Always 0 for {@link #NO_USER}. */
+    public long heldBy(String user) {
+        return byOwner.getOrDefault(Sender.of(user).owner(), 0L);
+    }
+
     /** For all users together. It may change between calls. */
     public long limit() {
         return limit.getAsLong();
