@@ -16,11 +16,12 @@ std::string quoted(std::string_view id, const std::string& rest) {
 }
 
 // Describes the failed operations of a batch. A message may quote a whole value, or a long part of the mapping for each
-// operation, and the caller has no memory for that.
+// operation, and the caller has no memory for that. It reserves memory by the number of operations.
 class FailureWriter {
  public:
   void describe(const Error& error, v1::Failure& failure) {
-    const size_t length = written_ < kDetailedBytes ? kLongReason : kShortReason;
+    allowed_ = std::min(allowed_ + kMeanReason, kDetailedBytes);
+    const size_t length = written_ < allowed_ ? kLongReason : kShortReason;
     failure.set_code(static_cast<int32_t>(error.code()));
     // A message may end in a part of a character. Java could not read the result, and the shard would fail.
     failure.set_reason(
@@ -30,8 +31,9 @@ class FailureWriter {
   }
 
  private:
-  static constexpr size_t kDetailedBytes = 4 << 20, kLongReason = 4096, kShortReason = 128;
+  static constexpr size_t kDetailedBytes = 4 << 20, kLongReason = 4096, kMeanReason = 256, kShortReason = 128;
   size_t written_ = 0;
+  size_t allowed_ = kLongReason;
 };
 
 [[noreturn]] void conflict(std::string_view id, const std::string& rest) {
