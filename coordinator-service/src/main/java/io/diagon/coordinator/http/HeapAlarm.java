@@ -1,9 +1,10 @@
 package io.diagon.coordinator.http;
 
-import java.util.concurrent.TimeUnit;
-import java.lang.management.MemoryPoolMXBean;
 import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryPoolMXBean;
+import java.util.concurrent.TimeUnit;
 import javax.management.NotificationEmitter;
+
 /** Tells whether a recent garbage collection has left the heap nearly full, whatever holds it. Thread-safe. */
 final class HeapAlarm {
     /** Of the old generation. */
@@ -19,7 +20,8 @@ final class HeapAlarm {
         for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
             boolean isOld = pool.isUsageThresholdSupported() && pool.isCollectionUsageThresholdSupported();
             if (isOld) {
-                pool.setCollectionUsageThreshold((long) (FULL_SHARE * pool.getUsage().getMax()));
+                pool.setCollectionUsageThreshold(
+                        (long) (FULL_SHARE * pool.getUsage().getMax()));
             }
         }
         ((NotificationEmitter) ManagementFactory.getMemoryMXBean())

@@ -412,11 +412,12 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
     }
 
     /** Closes the connection to make room, unless a request has occupied it meanwhile. */
-    void evict() {
+    void evict(Runnable then) {
         context().executor().execute(() -> {
             if (!isOccupied()) {
                 close();
             }
+            then.run();
         });
     }
 

@@ -1,6 +1,5 @@
 package io.diagon.coordinator.http;
 
-import java.util.function.BooleanSupplier;
 import io.diagon.memory.FairShare;
 import io.diagon.memory.Ledger;
 import io.diagon.memory.RequestMemory;
@@ -12,6 +11,7 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.web.server.context.WebServerApplicationContext;
@@ -49,7 +49,8 @@ final class HttpConnections implements SmartLifecycle {
             long unsentBytes,
             Duration idleTimeout,
             Duration readTimeout,
-            Supplier<Duration> requestTimeout, BooleanSupplier isHeapFull) {}
+            Supplier<Duration> requestTimeout,
+            BooleanSupplier isHeapFull) {}
 
     private final RestDispatcher dispatcher;
     private final RestSecurity security;
@@ -64,6 +65,9 @@ final class HttpConnections implements SmartLifecycle {
     private final String managementPath;
     private final ScheduledExecutorService timer;
     private final Set<HttpConnection> open = ConcurrentHashMap.newKeySet();
+    /** Their event loops close them soon. Meanwhile each new connection would choose them again. */
+    private final Set<HttpConnection> evicted = ConcurrentHashMap.newKeySet();
+
     private @Nullable ScheduledFuture<?> checks;
     private volatile boolean stopping;
     /** Called once, when the server stops and no connection is left. */
@@ -95,7 +99,7 @@ final class HttpConnections implements SmartLifecycle {
     void opened(HttpConnection connection) {
         open.add(connection);
         stats.opened.increment();
-        if (open.size() > limits.connections()) {
+        if (open.size() - evicted.size() > limits.connections()) {
             closeIdle();
         }
     }
@@ -103,11 +107,13 @@ final class HttpConnections implements SmartLifecycle {
     private void closeIdle() {
         record Candidate(HttpConnection connection, boolean isRefused, long lastRead) {}
         open.stream()
-                .filter(connection -> !connection.isOccupied())
+                .filter(connection -> !connection.isOccupied() && !evicted.contains(connection))
                 .map(connection -> new Candidate(connection, connection.isRefused(), connection.lastRead()))
                 .sorted(Comparator.comparing(Candidate::isRefused).reversed().thenComparingLong(Candidate::lastRead))
                 .limit(limits.connections() / CLOSE_FRACTION + 1L)
-                .forEach(candidate -> candidate.connection.evict());
+                .map(Candidate::connection)
+                .filter(evicted::add)
+                .forEach(connection -> connection.evict(() -> evicted.remove(connection)));
     }
 
     void closed(HttpConnection connection) {
@@ -143,14 +149,16 @@ final class HttpConnections implements SmartLifecycle {
 
     /** Counts the connection for its user until the request ends. An idle one needs no share: it may be closed. */
     boolean tryOccupy(RequestMemory request) {
-        boolean isAdmitted = (!limits.isHeapFull().getAsBoolean() || busy.heldBy(request.user()) < FEW_REQUESTS) && busy.tryAcquire(request.user(), 1);
+        boolean isAdmitted = (!limits.isHeapFull().getAsBoolean() || busy.heldBy(request.user()) < FEW_REQUESTS)
+                && busy.tryAcquire(request.user(), 1);
         if (isAdmitted) {
             request.onClose(() -> busy.release(request.user(), 1));
         }
         return isAdmitted;
     }
 
-    boolean isMemoryShort() { return bodies.isMemoryShort() || limits.isHeapFull().getAsBoolean();
+    boolean isMemoryShort() {
+        return bodies.isMemoryShort() || limits.isHeapFull().getAsBoolean();
     }
 
     RestDispatcher dispatcher() {

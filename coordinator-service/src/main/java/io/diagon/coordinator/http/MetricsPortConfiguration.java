@@ -1,9 +1,9 @@
 package io.diagon.coordinator.http;
 
-import java.util.LinkedHashSet;
-import java.util.SequencedSet;
 import io.netty.channel.Channel;
 import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.SequencedSet;
 import org.springframework.boot.actuate.autoconfigure.web.ManagementContextConfiguration;
 import org.springframework.boot.actuate.autoconfigure.web.ManagementContextType;
 import org.springframework.boot.reactor.netty.NettyReactiveWebServerFactory;
@@ -24,7 +24,10 @@ class MetricsPortConfiguration {
         RequestHeads heads = new RequestHeads(RequestHeads.DEFAULT_LIMIT);
         return factory -> factory.addServerCustomizers(server -> server.maxKeepAliveRequests(1)
                 .idleTimeout(Duration.ofSeconds(10))
-                .doOnChannelInit((_, channel, _) -> { heads.count(channel); admit(channel); }));
+                .doOnChannelInit((_, channel, _) -> {
+                    heads.count(channel);
+                    admit(channel);
+                }));
     }
 
     /** Closes the oldest connection instead of the new one, which may be a probe. */

@@ -100,13 +100,15 @@ class RestConfiguration {
                 ledger,
                 bodies,
                 stats,
-                new HttpConnections.Limits(maxConnections > 0 ? maxConnections : HttpConnections.DEFAULT_LIMIT,
+                new HttpConnections.Limits(
+                        maxConnections > 0 ? maxConnections : HttpConnections.DEFAULT_LIMIT,
                         RequestHeads.DEFAULT_LIMIT,
                         UnsentResponses.DEFAULT_LIMIT,
                         idle,
                         readTimeout,
                         () -> ClusterSettings.REQUEST_TIMEOUT.in(
-                                watcher.current().settings()), HeapAlarm.OF_PROCESS::isOn),
+                                watcher.current().settings()),
+                        HeapAlarm.OF_PROCESS::isOn),
                 security.isPresent() ? "" : managementPath,
                 loops.onServer(LoopResources.DEFAULT_NATIVE));
     }

@@ -1,7 +1,5 @@
 package io.diagon.coordinator.http;
 
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.coordinator.api.security.Authenticator;
@@ -43,6 +41,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class HttpConnectionTest {
     private static final Parameter<String> NUMBER = Parameter.text("n");
@@ -59,7 +59,7 @@ class HttpConnectionTest {
     private final CountDownLatch abandoned = new CountDownLatch(1);
     private final StringBuilder received = new StringBuilder();
     private volatile boolean isHeapFull;
-private Channel server;
+    private Channel server;
     private Socket client;
 
     private record Refused(SearchException refusal) implements RestSecurity.Login {
@@ -128,7 +128,8 @@ private Channel server;
                         MEMORY_BYTES,
                         Duration.ofHours(1),
                         Duration.ofHours(1),
-                        () -> Duration.ofHours(1), () -> isHeapFull),
+                        () -> Duration.ofHours(1),
+                        () -> isHeapFull),
                 "/actuator",
                 loop);
     }
@@ -212,7 +213,10 @@ private Channel server;
         return client.getInputStream().read() < 0;
     }
 
-    @ParameterizedTest @CsvSource({"false, 8", "true, 4"}) void oneUserCannotOccupyAllConnections(boolean isFull, int admitted) throws IOException { isHeapFull = isFull;
+    @ParameterizedTest
+    @CsvSource({"false, 8", "true, 4"})
+    void oneUserCannotOccupyAllConnections(boolean isFull, int admitted) throws IOException {
+        isHeapFull = isFull;
         String upload = "POST /echo HTTP/1.1\r\nuser: %s\r\nExpect: 100-continue\r\nContent-Length: 1\r\n\r\n";
         List<Socket> sockets = new ArrayList<>();
         List<String> statuses = new ArrayList<>();
