@@ -113,14 +113,16 @@ public record DataNodeProperties(
      * @param limitBytes 0: half of the memory that the heap leaves of the machine or container; the other half is for
      *     mapped files
      * @param processLimitBytes the resident memory at which the engine refuses large requests; 0: 90 % of the machine
-     *     or container, less the memory of the running workers
+     *     or container. The running workers take their memory from it
      */
     public record NativeMemory(
             @DefaultValue("0") long limitBytes,
             @DefaultValue("0") long processLimitBytes) {
         long processLimit(long workerBytes) {
-            long shared = ProcessCounters.read().getMemoryTotalBytes() / 10 * 9;
-            return processLimitBytes > 0 ? processLimitBytes : Math.max(shared / 2, shared - workerBytes);
+            long shared = processLimitBytes > 0
+                    ? processLimitBytes
+                    : ProcessCounters.read().getMemoryTotalBytes() / 10 * 9;
+            return Math.max(shared / 2, shared - workerBytes);
         }
     }
 

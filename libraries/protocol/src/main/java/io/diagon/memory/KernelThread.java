@@ -1,5 +1,6 @@
 package io.diagon.memory;
 
+import java.io.File;
 import java.io.IOException;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
@@ -8,6 +9,7 @@ import java.lang.invoke.MethodHandle;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Objects;
 
 /** A platform thread as Linux sees it. On other systems, its priority does not change. Thread-safe. */
 public final class KernelThread {
@@ -32,8 +34,7 @@ public final class KernelThread {
         return CURRENT.get();
     }
 
-    /** A process inherits the priority of the thread that starts it. */
-    public static boolean currentHasLowPriority() {
+    static boolean currentHasLowPriority() {
         KernelThread known = CURRENT.get();
         return known != null && known.hasLowPriority;
     }
@@ -66,6 +67,19 @@ public final class KernelThread {
      */
     public void lowerPriority() {
         hasLowPriority = true;
+        lowerPriority(id);
+    }
+
+    /** The same for all threads of this process, also for those of the JVM. */
+    public static void lowerPriorityOfProcess() {
+        for (int pass = 0; pass < 2; pass++) { // a thread may start another one meanwhile
+            for (String id : Objects.requireNonNullElse(new File("/proc/self/task").list(), new String[0])) {
+                lowerPriority(Integer.parseInt(id));
+            }
+        }
+    }
+
+    private static void lowerPriority(int id) {
         try {
             if (id != 0) {
                 var _ = (int) Libc.SET_PRIORITY.invokeExact(0, id, NICE);

@@ -255,7 +255,8 @@ public final class Supervisor implements AutoCloseable {
             WorkerProcess current = worker;
             if (current == null) {
                 try {
-                    current = new WorkerProcess(command, directory().resolve(Integer.toString(++starts)), heapBytes);
+                    current = new WorkerProcess(
+                            command, directory().resolve(Integer.toString(++starts)), heapBytes, equals(quarantine));
                 } catch (IOException failure) {
                     throw new SearchException(
                             ErrorCode.WORKER_UNAVAILABLE, "a worker cannot start [" + name + "]: " + failure, failure);

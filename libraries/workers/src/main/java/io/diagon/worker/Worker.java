@@ -5,6 +5,7 @@ import com.google.common.util.concurrent.Uninterruptibles;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
+import io.diagon.memory.KernelThread;
 import io.diagon.protocol.worker.CallHeader;
 import java.io.DataInputStream;
 import java.io.IOException;
@@ -18,6 +19,7 @@ import org.slf4j.LoggerFactory;
 /** The side of the child process. Each connection of the node has a platform thread, and one call at a time. */
 public final class Worker {
     static final String SOCKET_PROPERTY = "diagon.worker-socket";
+    static final String QUARANTINE_PROPERTY = "diagon.worker-quarantine";
     private static final Logger LOG = LoggerFactory.getLogger(Worker.class);
     private static final int MAX_HEADER_BYTES = 1 << 20;
 
@@ -36,6 +38,10 @@ public final class Worker {
 
     /** The first step of the main method. From now on, the process ends with its node. */
     public static Worker start() throws IOException {
+        // The shared worker starts at its node's priority. Small requests feel that, but a busy node gets it back soon.
+        if (Boolean.getBoolean(QUARANTINE_PROPERTY)) {
+            KernelThread.lowerPriorityOfProcess();
+        }
         Worker worker = new Worker(new Watchdog(new StatusFile(socket())));
         Thread input = Thread.ofPlatform().name("worker-input").daemon().start(worker::readInput);
         // systemd and Ctrl-C signal all processes. The node still needs its worker for the running requests.
@@ -78,6 +84,7 @@ public final class Worker {
 
     /** Takes calls until the process ends. */
     public void serve(Handler handler) throws IOException {
+        KernelThread.lowerPriorityOfProcess();
         try (var _ = FrameSocket.listen(
                 socket(), Thread.ofPlatform().name("request-", 0).daemon().factory(), socket -> {
                     while (answer(CallHeader.parseFrom(socket.receive(MAX_HEADER_BYTES)), handler, socket)) {}

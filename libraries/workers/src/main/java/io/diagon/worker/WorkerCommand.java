@@ -1,6 +1,5 @@
 package io.diagon.worker;
 
-import io.diagon.memory.KernelThread;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -42,8 +41,8 @@ public record WorkerCommand(Class<?> mainClass, List<String> arguments, boolean 
                         .contains(name);
     }
 
-    List<String> words(Path socket, long heapBytes) {
-        List<String> words = new ArrayList<>(List.of("nice", "-n", KernelThread.currentHasLowPriority() ? "0" : "10"));
+    List<String> words(Path socket, long heapBytes, boolean isQuarantine) {
+        List<String> words = new ArrayList<>();
         words.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(option -> INHERITED.matcher(option).lookingAt() || option.startsWith("-XX:AOTCache="))
@@ -59,6 +58,7 @@ public record WorkerCommand(Class<?> mainClass, List<String> arguments, boolean 
                 "-XX:-UsePerfData", // a killed JVM leaves this file behind
                 "--add-opens=java.base/java.nio=ALL-UNNAMED", // as in the manifest, which only -jar reads
                 "-D" + Worker.SOCKET_PROPERTY + '=' + socket,
+                "-D" + Worker.QUARANTINE_PROPERTY + '=' + isQuarantine,
                 "-cp",
                 System.getProperty("java.class.path")));
         boolean isInPackedJar = !ClassLoader.getSystemClassLoader().equals(WorkerCommand.class.getClassLoader());

@@ -48,10 +48,11 @@ public final class WorkerProcess {
     private long seenHeartbeats;
     private int silentChecks;
 
-    WorkerProcess(WorkerCommand command, Path path, long heapBytes) throws IOException {
+    WorkerProcess(WorkerCommand command, Path path, long heapBytes, boolean isQuarantine) throws IOException {
         this.path = path;
         this.status = new StatusFile(path);
-        ProcessBuilder builder = new ProcessBuilder(command.words(path, heapBytes)).redirectErrorStream(true);
+        ProcessBuilder builder =
+                new ProcessBuilder(command.words(path, heapBytes, isQuarantine)).redirectErrorStream(true);
         builder.environment().keySet().removeIf(name -> !command.inheritsVariable(name));
         this.process = builder.start();
         Thread.ofPlatform().name("worker-output").daemon().start(() -> copyOutput(command.isPlain()));

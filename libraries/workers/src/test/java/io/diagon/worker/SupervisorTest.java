@@ -10,8 +10,10 @@ import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
 import io.diagon.memory.Ledger;
 import io.diagon.testing.Poll;
+import io.diagon.testing.Repository;
 import java.io.IOException;
 import java.lang.foreign.Arena;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -158,6 +160,9 @@ class SupervisorTest {
     @Test
     void memoryOutsideTheHeapEndsTheWorkerBeforeTheContainer() {
         long pid = pidOf("sender");
+        assertThat(Repository.read(Path.of("/proc/" + pid + "/stat")).split(" ")[18])
+                .as("nice")
+                .isEqualTo("10");
         supervisor.limitMemory(
                 2 * WorkerProcess.anonymousBytes(ProcessHandle.current().pid()) + (128 << 20));
         WorkerCall call = callOf("sender", LONG);

@@ -108,7 +108,7 @@ class SqlSpillTest extends SharedClusterTest {
     @Test
     void spillsChangeNoResult() {
         Map<String, JsonNode> expected = queries().collect(Collectors.toMap(query -> query, SqlSpillTest::post));
-        set("memory_limit", "500kb");
+        set("memory_limit", "350kb");
         double[] written = {rest.metric(WRITTEN)};
         expected.forEach((query, response) -> {
             assertThat(post(query).toString())
