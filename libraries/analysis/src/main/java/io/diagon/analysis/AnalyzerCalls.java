@@ -54,6 +54,11 @@ final class AnalyzerCalls {
                 .getUpdateableAnalyzersList();
     }
 
+    /** Drops the cached answers, which hold texts of the index. */
+    void forget(Analyzers analyzers) {
+        answers.asMap().keySet().removeIf(key -> key.analyzers == analyzers.id);
+    }
+
     /** The sender chooses the components, so the index is not blamed. */
     TextResponse analyze(@Nullable Analyzers analyzers, TextRequest request, Path dictionaries) {
         return call(

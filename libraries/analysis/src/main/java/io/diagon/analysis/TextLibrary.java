@@ -111,6 +111,7 @@ public final class TextLibrary {
                     shared.analyzers.files(),
                     dictionaries.copyFor(shared.definition.getSettings()));
             List<String> names = calls.build(next);
+            calls.forget(shared.analyzers);
             shared.analyzers = next;
             return names;
         }
@@ -168,6 +169,7 @@ public final class TextLibrary {
             if (--shared.users == 0) {
                 byDefinition.remove(shared.definition);
                 byHandle.remove(shared.handle);
+                calls.forget(shared.analyzers);
             }
         }
     }

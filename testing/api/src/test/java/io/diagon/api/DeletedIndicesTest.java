@@ -17,7 +17,7 @@ class DeletedIndicesTest extends SharedClusterTest {
     /** Histories and caches of a fixed size, buffers of threads, and counters until the next command. */
     private static final Pattern BOUNDED =
             Pattern.compile("StateHistory|StateChange|Sample|OperationResult|insights|RequestCost"
-                    + "|sql.search.Field|CallMemory|StateLimits");
+                    + "|sql.search.Field|CallMemory|StateLimits|StateSize");
 
     @Test
     void leaveNothingOnTheHeap() throws Exception {
