@@ -30,6 +30,7 @@ final class Watchdog {
     private static final Logger LOG = LoggerFactory.getLogger(Watchdog.class);
     private static final long INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(10);
     private static final long IDLE_INTERVAL_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final long GRACE_NANOS = TimeUnit.SECONDS.toNanos(1);
     /** The cancelled tasks of an owner must have had this much CPU, so a busy machine alone ends no worker. */
     private static final long GRACE_CPU_NANOS = GRACE_NANOS / 2;
@@ -60,6 +61,8 @@ final class Watchdog {
             .filter(pool -> pool.getType() == MemoryType.HEAP)
             .toList();
     private long seenCollections;
+    private long lastBusyNanos = System.nanoTime();
+    private boolean hasReturnedHeap;
     private @Nullable Runnable evict;
     private boolean hasJustEvicted;
     /** The largest allocator at the last reading. With a full heap, there is no room to find it. */
@@ -115,6 +118,20 @@ final class Watchdog {
             suspect = largestAllocator();
             checkTimes();
             checkHeap();
+            returnHeapIfIdle();
+        }
+    }
+
+    /** The heap shrinks only in a full collection. Without one, an idle worker leaves the quarantine no memory. */
+    private void returnHeapIfIdle() {
+        if (!tasks.values().stream().allMatch(task -> task.header().getIsInternal())) {
+            lastBusyNanos = System.nanoTime();
+            hasReturnedHeap = false;
+        } else if (!hasReturnedHeap
+                && System.nanoTime() - lastBusyNanos > IDLE_NANOS
+                && Runtime.getRuntime().totalMemory() > heapBytes / 2) {
+            hasReturnedHeap = true;
+            System.gc();
         }
     }
 

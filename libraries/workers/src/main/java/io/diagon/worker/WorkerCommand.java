@@ -55,6 +55,8 @@ public record WorkerCommand(Class<?> mainClass, List<String> arguments, boolean 
                 "-Xmx" + heapBytes,
                 "-Xms" + heapBytes / 4,
                 "-XX:+UseSerialGC",
+                "-XX:-ShrinkHeapInSteps",
+                "-XX:TrimNativeHeapInterval=10000",
                 "-XX:-UsePerfData", // a killed JVM leaves this file behind
                 "--add-opens=java.base/java.nio=ALL-UNNAMED", // as in the manifest, which only -jar reads
                 "-D" + Worker.SOCKET_PROPERTY + '=' + socket,
