@@ -46,7 +46,8 @@ class ReplayBenchmark {
                 CoordinatorProcess coordinator = new CoordinatorProcess(
                         nodes.state(NODES),
                         List.of("-Xmx512m"),
-                        "--logging.level.root=warn",
+                        "--diagon.worker.enabled=false", // the figures are those of one process
+"--logging.level.root=warn",
                         "--diagon.search.node.unresponsive-after=1m")) {
             System.out.println(
                     "| Search | ms | ms of CPU | MB allocated | peak MB of the process |\n|---|---:|---:|---:|---:|");

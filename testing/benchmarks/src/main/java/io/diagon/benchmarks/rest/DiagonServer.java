@@ -1,6 +1,7 @@
 package io.diagon.benchmarks.rest;
 
 import io.diagon.benchmarks.cluster.Endpoint;
+import io.diagon.benchmarks.cluster.ProcessUsage;
 import io.diagon.testing.LocalCluster;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -10,12 +11,10 @@ import java.util.Collection;
 final class DiagonServer implements SearchServer {
     private final LocalCluster cluster;
     private final Endpoint endpoint;
-    private Collection<Long> processes;
 
     private DiagonServer(LocalCluster cluster) throws IOException {
         this.cluster = cluster;
         this.endpoint = Endpoint.of(cluster);
-        this.processes = cluster.processes().values();
     }
 
     static DiagonServer start(int dataNodes, String... options) throws IOException {
@@ -34,7 +33,7 @@ final class DiagonServer implements SearchServer {
 
     @Override
     public Collection<Long> processes() {
-        return processes;
+        return cluster.processes().values().stream().flatMap(node -> ProcessUsage.withWorkers(node).stream()).toList();
     }
 
     @Override
@@ -42,7 +41,6 @@ final class DiagonServer implements SearchServer {
         cluster.stopNode("data-node-0");
         long stopped = System.nanoTime();
         cluster.startNodes("data-node-0");
-        processes = cluster.processes().values();
         return stopped;
     }
 

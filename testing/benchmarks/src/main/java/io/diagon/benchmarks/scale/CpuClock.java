@@ -8,25 +8,30 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The CPU time of a JVM without its JIT compilers, whose work ends in a long run. */
+/** The CPU time of a node and its workers without their JIT compilers, whose work ends in a long run. */
 final class CpuClock {
-    private final Path process;
+    private final long pid;
     /** A compiler thread may end, so its last time is kept. */
     private final Map<Path, Double> compilers = new HashMap<>();
 
     private double last;
 
     CpuClock(long pid) {
-        process = Path.of("/proc", Long.toString(pid));
+        this.pid = pid;
     }
 
     /** Returns the milliseconds since the last call. */
     double lap() throws IOException {
-        try (Stream<Path> threads = Files.list(process.resolve("task"))) {
+double seconds = 0;
+for (long id : ProcessUsage.withWorkers(pid)) {
+Path process = Path.of("/proc", Long.toString(id));
+try (Stream<Path> threads = Files.list(process.resolve("task"))) {
             threads.forEach(this::readIfCompiler);
         }
-        double before = last;
-        last = ProcessUsage.readCpuSeconds(process)
+seconds += ProcessUsage.readCpuSeconds(process);
+}
+double before = last;
+        last = seconds
                 - compilers.values().stream().mapToDouble(Double::doubleValue).sum();
         return 1000 * Math.max(0, last - before);
     }

@@ -1,12 +1,13 @@
 package io.diagon.benchmarks.scale;
 
+import io.diagon.benchmarks.cluster.ProcessUsage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Holds processes to a share of a core, each in its own cgroup of version 1 or 2. Needs root. */
+/** Holds nodes with their workers to a share of a core, each in its own cgroup of version 1 or 2. Needs root. */
 final class CpuLimits implements AutoCloseable {
     private static final Path MOUNT = Path.of("/sys/fs/cgroup");
     private static final boolean IS_VERSION_2 = Files.exists(MOUNT.resolve("cgroup.controllers"));
@@ -32,7 +33,9 @@ final class CpuLimits implements AutoCloseable {
         Files.writeString(
                 group.resolve(IS_VERSION_2 ? "cpu.max" : "cpu.cfs_quota_us"),
                 Long.toString(Math.round(share * PERIOD_MICROS)));
-        Files.writeString(group.resolve("cgroup.procs"), Long.toString(pid));
+        for (long process : ProcessUsage.withWorkers(pid)) {
+Files.writeString(group.resolve("cgroup.procs"), Long.toString(process));
+}
     }
 
     /** Frees the processes, and deletes their groups. */

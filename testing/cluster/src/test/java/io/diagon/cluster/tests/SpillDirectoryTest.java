@@ -9,7 +9,6 @@ import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -36,7 +35,7 @@ class SpillDirectoryTest {
     }
 
     private static long openFiles(LocalCluster cluster) {
-        return Stream.of(Objects.requireNonNull(new File("/proc/" + cluster.pid(COORDINATOR) + "/fd").listFiles()))
+        return cluster.workers(COORDINATOR).stream().flatMap(worker -> Stream.ofNullable(new File("/proc/" + worker.pid() + "/fd").listFiles())).flatMap(Stream::of)
                 .filter(descriptor -> {
                     try {
                         return Files.readSymbolicLink(descriptor.toPath())
