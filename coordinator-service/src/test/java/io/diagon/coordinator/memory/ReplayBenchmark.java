@@ -47,7 +47,7 @@ class ReplayBenchmark {
                         nodes.state(NODES),
                         List.of("-Xmx512m"),
                         "--diagon.worker.enabled=false", // the figures are those of one process
-"--logging.level.root=warn",
+                        "--logging.level.root=warn",
                         "--diagon.search.node.unresponsive-after=1m")) {
             System.out.println(
                     "| Search | ms | ms of CPU | MB allocated | peak MB of the process |\n|---|---:|---:|---:|---:|");

@@ -16,8 +16,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
 /**
- * Runs scripts and pipelines on a few threads. They only compute, so on the virtual threads of requests, a few slow
- * ones would hold up all other requests.
+ * Runs scripts and pipelines on a few threads. Each has a {@link Sandbox}, and the users share them fairly.
  */
 public final class ScriptThreads implements AutoCloseable {
     private static final int MAX_WAITING = 1000;

@@ -19,7 +19,6 @@ final class SearchStatsWriter {
     private static void write(String type, SearchStats stats, JsonGenerator json) {
         json.writeObjectPropertyStart(type);
         json.writeObjectPropertyStart("resource_tracker_stats");
-
         json.writeEndObject();
         json.writeNumberProperty("completion_count", stats.getCompleted());
         json.writeObjectPropertyStart("cancellation_stats");

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.atomic.LongAdder;
 
-/** The bounded disk space that the queries of one coordinator share. Thread-safe. */
+/** The bounded disk space that the queries of one process share. Thread-safe. */
 public final class SpillDirectory {
     private final Path path;
 

@@ -39,8 +39,8 @@ public record ProcessUsage(double cpuSeconds, long residentMegabytes) {
         String stat = Files.readString(directory.resolve("stat"));
         String[] afterName = stat.substring(stat.lastIndexOf(')') + 2).split(" ", -1);
         long own = Long.parseLong(afterName[11]) + Long.parseLong(afterName[12]);
-boolean isProcess = Files.exists(directory.resolve("task"));
-long ended = isProcess ? Long.parseLong(afterName[13]) + Long.parseLong(afterName[14]) : 0;
-return (own + ended) / TICKS_A_SECOND;
+        boolean isProcess = Files.exists(directory.resolve("task"));
+        long ended = isProcess ? Long.parseLong(afterName[13]) + Long.parseLong(afterName[14]) : 0;
+        return (own + ended) / TICKS_A_SECOND;
     }
 }

@@ -33,7 +33,9 @@ final class DiagonServer implements SearchServer {
 
     @Override
     public Collection<Long> processes() {
-        return cluster.processes().values().stream().flatMap(node -> ProcessUsage.withWorkers(node).stream()).toList();
+        return cluster.processes().values().stream()
+                .flatMap(node -> ProcessUsage.withWorkers(node).stream())
+                .toList();
     }
 
     @Override

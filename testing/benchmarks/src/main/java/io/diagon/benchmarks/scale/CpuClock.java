@@ -22,15 +22,15 @@ final class CpuClock {
 
     /** Returns the milliseconds since the last call. */
     double lap() throws IOException {
-double seconds = 0;
-for (long id : ProcessUsage.withWorkers(pid)) {
-Path process = Path.of("/proc", Long.toString(id));
-try (Stream<Path> threads = Files.list(process.resolve("task"))) {
-            threads.forEach(this::readIfCompiler);
+        double seconds = 0;
+        for (long id : ProcessUsage.withWorkers(pid)) {
+            Path process = Path.of("/proc", Long.toString(id));
+            try (Stream<Path> threads = Files.list(process.resolve("task"))) {
+                threads.forEach(this::readIfCompiler);
+            }
+            seconds += ProcessUsage.readCpuSeconds(process);
         }
-seconds += ProcessUsage.readCpuSeconds(process);
-}
-double before = last;
+        double before = last;
         last = seconds
                 - compilers.values().stream().mapToDouble(Double::doubleValue).sum();
         return 1000 * Math.max(0, last - before);

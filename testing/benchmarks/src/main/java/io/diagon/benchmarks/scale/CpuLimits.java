@@ -34,8 +34,8 @@ final class CpuLimits implements AutoCloseable {
                 group.resolve(IS_VERSION_2 ? "cpu.max" : "cpu.cfs_quota_us"),
                 Long.toString(Math.round(share * PERIOD_MICROS)));
         for (long process : ProcessUsage.withWorkers(pid)) {
-Files.writeString(group.resolve("cgroup.procs"), Long.toString(process));
-}
+            Files.writeString(group.resolve("cgroup.procs"), Long.toString(process));
+        }
     }
 
     /** Frees the processes, and deletes their groups. */

@@ -35,7 +35,9 @@ class SpillDirectoryTest {
     }
 
     private static long openFiles(LocalCluster cluster) {
-        return cluster.workers(COORDINATOR).stream().flatMap(worker -> Stream.ofNullable(new File("/proc/" + worker.pid() + "/fd").listFiles())).flatMap(Stream::of)
+        return cluster.workers(COORDINATOR).stream()
+                .flatMap(worker -> Stream.ofNullable(new File("/proc/" + worker.pid() + "/fd").listFiles()))
+                .flatMap(Stream::of)
                 .filter(descriptor -> {
                     try {
                         return Files.readSymbolicLink(descriptor.toPath())
