@@ -19,6 +19,13 @@ public final class MessageHeap {
 
     private MessageHeap() {}
 
+    /** Pays for the encoding before it makes one: a small message on the heap may repeat one value many times. */
+    public static void charge(Message message, MemoryAccount memory, String label) {
+        long encodedBytes = Integer.toUnsignedLong(message.getSerializedSize());
+        memory.add(encodedBytes, label);
+        memory.add(of(message) - encodedBytes, label);
+    }
+
     /** Encodes the message, which is faster than reflection. */
     public static long of(Message message) {
         return of(message.getDescriptorForType(), message.toByteString());

@@ -7,6 +7,7 @@ import com.github.benmanes.caffeine.cache.Caffeine;
 import io.diagon.cluster.ClusterState;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.StoredCode;
 import io.diagon.protocol.script.Script;
 import io.diagon.protocol.shard.JvmAndHost;
@@ -123,9 +124,12 @@ public final class Scripts {
 
     /** Returns a new map each time, because scripts may change it. */
     public static Map<String, @Nullable Object> params(Script script) {
-        return script.getParams().isEmpty()
-                ? new HashMap<>()
-                : JsonMaps.readObject(script.getParams(), Sandbox.account());
+        return params(script, Sandbox.account());
+    }
+
+    /** The same, for a caller that keeps the parameters of many scripts. */
+    public static Map<String, @Nullable Object> params(Script script, MemoryAccount memory) {
+        return script.getParams().isEmpty() ? new HashMap<>() : JsonMaps.readObject(script.getParams(), memory);
     }
 
     /** Resolves a stored script first. The result is cached by context, language and source. */

@@ -1,5 +1,9 @@
 package io.diagon.master.rpc;
 
+import com.google.common.cache.CacheBuilder;
+import com.google.common.cache.CacheLoader;
+import com.google.common.cache.LoadingCache;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.diagon.cluster.ClusterState;
 import io.diagon.error.ConnectionLoss;
 import io.diagon.error.ErrorCode;
@@ -14,12 +18,13 @@ import io.diagon.protocol.shard.ShardAdminServiceGrpc;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -38,6 +43,13 @@ public final class DefinitionChecks implements CheckedCommands.Check, AutoClosea
     /** A definition that crashes a data node must not be sent to all of them. */
     private static final int MAX_LOST_CALLS = 2;
 
+    /** Of the definitions that one sender has on their way. A larger one goes alone. */
+    private static final int SENT_BYTES = 1 << 20;
+
+    /** A tiny change sends the whole definition of its index, so the size of a command does not bound its check. */
+    private final LoadingCache<String, Semaphore> roomBySender =
+            CacheBuilder.newBuilder().weakValues().build(CacheLoader.from(() -> new Semaphore(SENT_BYTES, true)));
+
     private final Function<Node, ManagedChannel> connect;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
     /** The node that answered last. It is asked before the others without a copy. */
@@ -47,12 +59,32 @@ public final class DefinitionChecks implements CheckedCommands.Check, AutoClosea
         this.connect = connect;
     }
 
+    /** Waits for the sender's earlier checks. New fields of documents have no user, so their index is the sender. */
+    @Override
+    public void check(ClusterState state, IndexDefinitions.Changed changed) {
+        String user = CurrentUser.name();
+        Semaphore room =
+                roomBySender.getUnchecked(user.isEmpty() ? changed.definition().getIndexName() : user);
+        int bytes = Math.min(changed.definition().getSerializedSize(), SENT_BYTES);
+        if (!Uninterruptibles.tryAcquireUninterruptibly(room, bytes, timeout(changed))) {
+            throw new SearchException(ErrorCode.REJECTED_EXECUTION, "too many changes of indices wait for their check");
+        }
+        try {
+            ask(state, changed);
+        } finally {
+            room.release(bytes);
+        }
+    }
+
+    private static Duration timeout(IndexDefinitions.Changed changed) {
+        return Duration.ofSeconds(changed.plain() ? CALL_SECONDS : ANALYSIS_SECONDS);
+    }
+
     /**
      * Asks one data node after the other until one answers. If no data node can be reached, only plain definitions
      * pass.
      */
-    @Override
-    public void check(ClusterState state, IndexDefinitions.Changed changed) {
+    private void ask(ClusterState state, IndexDefinitions.Changed changed) {
         Set<String> holders = holders(state, changed.definition().getIndexName());
         List<Node> nodes = state.nodesWith(NodeRole.DATA).stream()
                 .filter(node -> node.getGrpcPort() > 0)
@@ -66,7 +98,7 @@ public final class DefinitionChecks implements CheckedCommands.Check, AutoClosea
             try {
                 var _ = ShardAdminServiceGrpc.newBlockingStub(
                                 channels.computeIfAbsent(address(node), key -> connect.apply(node)))
-                        .withDeadlineAfter(changed.plain() ? CALL_SECONDS : ANALYSIS_SECONDS, TimeUnit.SECONDS)
+                        .withDeadlineAfter(timeout(changed))
                         .checkDefinition(changed.definition().toBuilder()
                                 .setUser(CurrentUser.name())
                                 .build());

@@ -81,7 +81,7 @@ public final class MasterClient implements AutoCloseable {
         CommandResponse answer;
         try (RequestMemory memory = leader.commandMemory()) {
             if (!command.hasRestore()) { // its indices come from a repository, and there may be any number of them
-                memory.add(MessageHeap.of(command), "<cluster_command>");
+                MessageHeap.charge(command, memory, "<cluster_command>");
             }
             RequestScope.current().beforeChange();
             String owner = watcher.current().featureLevel() < FeatureLevels.VERSION_1_1

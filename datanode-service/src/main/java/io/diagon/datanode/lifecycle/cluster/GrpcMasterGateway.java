@@ -60,7 +60,7 @@ public final class GrpcMasterGateway implements MasterGateway {
                 .build();
         CommandResponse answer;
         try (RequestMemory memory = master.commandMemory()) {
-            memory.add(MessageHeap.of(command), "<cluster_command>");
+            MessageHeap.charge(command, memory, "<cluster_command>");
             answer = master.execute(command, MAPPING_ATTEMPT, MAPPING_TIMEOUT);
         }
         if (answer.hasFailure()) {

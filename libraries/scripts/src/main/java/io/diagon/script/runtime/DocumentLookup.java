@@ -40,6 +40,7 @@ public final class DocumentLookup extends AbstractMap<String, ScriptDocValues<?>
         block = next;
         fields.clear();
         recent.clear();
+        forgetFetched(); // a request may have many scripts, and nothing counts what they keep here
     }
 
     /** Moves to a position in the block. */

@@ -46,11 +46,10 @@ final class DocumentScript {
     private @Nullable EqualInputs equalInputs;
     private long documents;
 
-    DocumentScript(Scripts scripts, Script script, int salt) {
+    DocumentScript(Scripts scripts, Script script, Map<String, @Nullable Object> params, int salt) {
         this.script = script;
         this.compiled = scripts.compile(script);
         variables.doc = doc;
-        Map<String, @Nullable Object> params = Scripts.params(script);
         variables.params = doc.params(params);
         if (!WITH_ARGUMENTS.contains(script.getContext())) {
             formula = Formula.of(scripts, scripts.inlined(script), params);

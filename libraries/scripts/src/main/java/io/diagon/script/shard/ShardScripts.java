@@ -14,6 +14,7 @@ import io.diagon.script.sandbox.Sandbox;
 import io.diagon.script.wasm.WasmCall;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -46,17 +47,23 @@ public final class ShardScripts implements ScriptHost {
     @Override
     public int open(ScriptField field) {
         Script script = field.getScript();
-        paramsBytes += (long) script.getSerializedSize() * JsonMaps.HEAP_BYTES;
-        Sandbox.checkKept(paramsBytes);
+        keep((long) (script.getSerializedSize() - script.getParams().size()) * JsonMaps.HEAP_BYTES);
+        Map<String, @Nullable Object> params = Scripts.params(script, (bytes, _) -> keep(bytes));
         if (script.hasUdf()) {
-            opened.add(new OfFunction(script, new WasmCall(scripts.function(script), Scripts.params(script))));
+            opened.add(new OfFunction(script, new WasmCall(scripts.function(script), params)));
         } else if (script.getContext() == Script.Context.AGGS_MAP) {
-            opened.add(new OfMetric(new DocumentScript(scripts, script, salt), new MetricStates(scripts, script)));
+            opened.add(
+                    new OfMetric(new DocumentScript(scripts, script, params, salt), new MetricStates(scripts, script)));
         } else {
-            opened.add(new OfScript(field, new DocumentScript(scripts, script, salt)));
+            opened.add(new OfScript(field, new DocumentScript(scripts, script, params, salt)));
         }
         checkMemory();
         return opened.size() - 1;
+    }
+
+    private void keep(long bytes) {
+        paramsBytes += bytes;
+        Sandbox.checkKept(paramsBytes);
     }
 
     @Override

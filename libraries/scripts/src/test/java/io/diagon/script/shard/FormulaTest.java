@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class FormulaTest {
     private static final Scripts SCRIPTS = new Scripts(_ -> ClusterState.UNKNOWN);
-    private static final DocumentBlock BLOCK = new ThreeDocuments();
+    static final DocumentBlock BLOCK = new ThreeDocuments();
 
     private final Random random = new Random(1);
 
@@ -92,7 +92,7 @@ class FormulaTest {
         if (formula == null || !formula.tryRun(BLOCK, results)) {
             return false;
         }
-        DocumentScript plain = new DocumentScript(SCRIPTS, script, 0);
+        DocumentScript plain = new DocumentScript(SCRIPTS, script, Scripts.params(script), 0);
         double[] expected = new double[BLOCK.size()];
         plain.forEach(BLOCK, i -> expected[i] = ResultValues.number(plain.run()));
         assertThat(results).as(source).isEqualTo(expected);

@@ -1,0 +1,40 @@
+package io.diagon.script.shard;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.diagon.protocol.common.ShardId;
+import io.diagon.protocol.script.Script;
+import io.diagon.protocol.script.ScriptField;
+import io.diagon.script.Scripts;
+import io.diagon.script.runtime.DocumentLookup;
+import io.diagon.script.sandbox.Sandbox;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class ShardScriptsTest {
+    @Test
+    void aScriptKeepsNoSourceAfterItsBlock() {
+        DocumentLookup doc = new DocumentLookup();
+        var params = doc.params(Map.of());
+        doc.setBlock(FormulaTest.BLOCK);
+        assertThat(params.get("_source")).isNotNull();
+        doc.setBlock(null);
+        assertThatThrownBy(() -> params.get("_source")).hasMessageContaining("no document");
+    }
+
+    @Test
+    void theParametersOfAllScriptsCountWithTheirHeap() {
+        ShardScripts scripts = new ShardScripts(Scripts.ofResolved(), ShardId.getDefaultInstance());
+        String params = "{\"p\": [" + "null,".repeat((int) (Sandbox.MAX_BYTES / 120)) + "null]}";
+        ScriptField field = ScriptField.newBuilder()
+                .setScript(Script.newBuilder()
+                        .setLang("painless")
+                        .setSource("1")
+                        .setParams(ByteString.copyFromUtf8(params)))
+                .build();
+        assertThat(scripts.open(field)).isZero();
+        assertThatThrownBy(() -> scripts.open(field)).hasMessageContaining("keep more than");
+    }
+}
