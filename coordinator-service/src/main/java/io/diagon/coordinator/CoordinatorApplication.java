@@ -1,6 +1,9 @@
 package io.diagon.coordinator;
 
+import io.diagon.coordinator.config.WorkerApplication;
 import io.diagon.membership.DnsCache;
+import io.diagon.worker.Worker;
+import java.io.IOException;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.SpringBootConfiguration;
 import org.springframework.boot.actuate.autoconfigure.web.ManagementContextConfiguration;
@@ -19,7 +22,11 @@ import org.springframework.context.annotation.FullyQualifiedAnnotationBeanNameGe
 public class CoordinatorApplication {
 
     /** Limits the DNS cache time before Spring starts. */
-    public static void main(String[] args) {
+    public static void main(String[] args) throws IOException {
+        if (Worker.isCurrentProcess()) {
+            WorkerApplication.main(args);
+            return;
+        }
         DnsCache.limitTtl();
 
         SpringApplication.run(CoordinatorApplication.class, args);

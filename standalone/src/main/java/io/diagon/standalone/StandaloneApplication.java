@@ -1,9 +1,12 @@
 package io.diagon.standalone;
 
 import io.diagon.coordinator.CoordinatorApplication;
+import io.diagon.coordinator.config.WorkerApplication;
 import io.diagon.datanode.DataNodeApplication;
 import io.diagon.master.MasterApplication;
 import io.diagon.membership.FeatureLevelFile;
+import io.diagon.worker.Worker;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,7 +43,11 @@ public final class StandaloneApplication implements AutoCloseable {
     private StandaloneApplication() {}
 
     /** Returns when the cluster is ready. A shutdown hook stops it when the JVM exits. */
-    public static void main(String[] args) {
+    public static void main(String[] args) throws IOException {
+        if (Worker.isCurrentProcess()) {
+            WorkerApplication.main(args);
+            return;
+        }
         if (Boolean.getBoolean("diagon.trim-heap")) {
             HeapTrimmer.start();
         }

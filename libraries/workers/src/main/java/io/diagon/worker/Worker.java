@@ -63,6 +63,11 @@ public final class Worker {
         return worker;
     }
 
+    /** Whether a supervisor has started this process. */
+    public static boolean isCurrentProcess() {
+        return System.getProperty(SOCKET_PROPERTY) != null;
+    }
+
     private static Path socket() {
         return Path.of(System.getProperty(SOCKET_PROPERTY));
     }

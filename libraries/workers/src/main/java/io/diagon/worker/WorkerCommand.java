@@ -24,7 +24,7 @@ public record WorkerCommand(Class<?> mainClass, List<String> arguments, boolean 
 
     private static final Pattern PLAIN_VARIABLES = Pattern.compile("PATH|LD_LIBRARY_PATH|LANG|LC_.*|TZ|MALLOC_.*");
 
-    /** A worker that acts as a part of its node. */
+    /** A worker that acts as a part of its node. In a worker, the main method of the node must call this class. */
     public static WorkerCommand of(Class<?> main) {
         return new WorkerCommand(main, List.of(), false);
     }
@@ -58,19 +58,29 @@ public record WorkerCommand(Class<?> mainClass, List<String> arguments, boolean 
                 "-XX:-ShrinkHeapInSteps",
                 "-XX:TrimNativeHeapInterval=10000",
                 "-XX:-UsePerfData", // a killed JVM leaves this file behind
-                "--add-opens=java.base/java.nio=ALL-UNNAMED", // as in the manifest, which only -jar reads
                 "-D" + Worker.SOCKET_PROPERTY + '=' + socket,
-                "-D" + Worker.QUARANTINE_PROPERTY + '=' + isQuarantine,
-                "-cp",
-                System.getProperty("java.class.path")));
-        boolean isInPackedJar = !ClassLoader.getSystemClassLoader().equals(WorkerCommand.class.getClassLoader());
-        words.addAll(
-                isInPackedJar
-                        ? List.of(
-                                "-Dloader.main=" + mainClass.getName(),
-                                "org.springframework.boot.loader.launch.PropertiesLauncher")
-                        : List.of(mainClass.getName()));
+                "-D" + Worker.QUARANTINE_PROPERTY + '=' + isQuarantine));
+        words.addAll(program());
         words.addAll(arguments);
         return words;
+    }
+
+    /**
+     * Only {@code -jar} opens the packages that the manifest names. With {@code --add-opens} instead, the JVM would
+     * silently refuse the node's ahead-of-time cache.
+     */
+    private List<String> program() {
+        String classPath = System.getProperty("java.class.path");
+        if (!isPlain && System.getProperty("sun.java.command", "").startsWith(classPath)) {
+            return List.of("-jar", classPath);
+        }
+        boolean isInPackedJar = !ClassLoader.getSystemClassLoader().equals(WorkerCommand.class.getClassLoader());
+        return isInPackedJar
+                ? List.of(
+                        "-cp",
+                        classPath,
+                        "-Dloader.main=" + mainClass.getName(),
+                        "org.springframework.boot.loader.launch.PropertiesLauncher")
+                : List.of("-cp", classPath, mainClass.getName());
     }
 }

@@ -3,8 +3,11 @@ package io.diagon.cluster.tests;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.testing.LocalCluster;
+import io.diagon.testing.Repository;
 import io.diagon.testing.RestClient;
 import io.diagon.testing.UsesCluster;
+import java.nio.file.Path;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -49,6 +52,18 @@ class EndToEndTest {
                 .forEach(hit -> assertThat(hit.at("/_source/title").asString()).isEqualTo("the red book"));
         String nodes = rest.send("GET", "/_cat/shards/books?h=node", "").text();
         assertThat(nodes.lines().map(String::strip).distinct()).containsExactlyInAnyOrder("data-node-0", "data-node-1");
+    }
+
+    @Test
+    void aWorkerHasTheCacheAndTheOpenPackagesOfItsNode() {
+        Predicate<Long> hasCache =
+                pid -> Repository.read(Path.of("/proc/" + pid + "/maps")).contains("/app/aot");
+
+        rest.text("POST", "/_plugins/_sql?format=arrow", "{\"query\": \"SELECT 1\"}");
+
+        assertThat(cluster.workers("coordinator-0"))
+                .map(worker -> hasCache.test(worker.pid()))
+                .containsOnly(hasCache.test(cluster.pid("coordinator-0")));
     }
 
     @Test

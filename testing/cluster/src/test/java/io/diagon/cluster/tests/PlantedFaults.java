@@ -123,10 +123,10 @@ public final class PlantedFaults implements ClassFileTransformer {
     /** Adds the agent to the command of a worker. */
     @SuppressWarnings("unchecked")
     public static void inherit(Object value) {
-        if (value instanceof List<?> words && words.contains("-cp")) {
+        if (value instanceof List<?> words && words.contains("-XX:+UseSerialGC")) {
             ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                     .filter(option -> option.startsWith("-javaagent:") && !words.contains(option))
-                    .forEach(agent -> ((List<String>) words).add(words.indexOf("-cp"), agent));
+                    .forEach(agent -> ((List<String>) words).add(1, agent));
         }
     }
 
