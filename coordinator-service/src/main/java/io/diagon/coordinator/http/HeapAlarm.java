@@ -5,7 +5,7 @@ import java.lang.management.MemoryPoolMXBean;
 import java.util.concurrent.TimeUnit;
 import javax.management.NotificationEmitter;
 
-/** Tells whether a recent garbage collection has left the heap nearly full, whatever holds it. Thread-safe. */
+/** Tells whether a recent garbage collection has left the heap nearly full. Thread-safe. */
 final class HeapAlarm {
     /** Of the old generation. */
     private static final double FULL_SHARE = 0.85;

@@ -1,7 +1,7 @@
 package io.diagon.memory;
 
 /**
- * The request for which a thread works, as the process supervises it. This class is the scope of work that nobody
+ * The request for which a thread works, as the process supervises it. This class stands for work that no process
  * supervises. {@link CurrentUser#bound} carries a scope to another thread. Thread-safe.
  */
 public class RequestScope {

@@ -80,7 +80,7 @@ public record Sender(
         return groupId.isEmpty() ? user : SEPARATOR + groupId + SEPARATOR.repeat(4) + user;
     }
 
-    /** Identifies the holder of the shares: the workload group, or else the user. Empty: nobody. */
+    /** Identifies the holder of the shares: the workload group, or else the user. Empty without both. */
     public String group() {
         return groupId.isEmpty() ? user : groupId;
     }

@@ -22,7 +22,7 @@ public final class WorkerCall {
     private volatile boolean isRepeatable = true;
 
     /**
-     * @param owner the user or index that is blamed if the call ends its worker; empty: everybody, so nobody moves
+     * @param owner the user or index that is blamed if the call ends its worker; empty: it has no quarantine
      * @param startNanos when the limit began, as {@link System#nanoTime}
      */
     public WorkerCall(String owner, long startNanos, Duration limit) {

@@ -154,7 +154,7 @@ public final class WorkerTask extends RequestScope {
         onCancel(cancel);
     }
 
-    /** Cancels the task after this much more CPU time, whatever the load of the machine. Replaces the last limit. */
+    /** Cancels the task after this much more CPU time. Replaces the last limit. */
     public synchronized void limitCpu(long nanos) {
         maxCpuNanos = cpuNanos + nanos;
     }

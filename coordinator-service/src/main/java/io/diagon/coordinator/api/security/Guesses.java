@@ -42,7 +42,7 @@ final class Guesses {
         return OptionalLong.of(Math.max(0, delay));
     }
 
-    /** The password was right, or nobody could check it. */
+    /** The password was right, or its check did not finish. */
     synchronized void refund(String key) {
         if (turns.remove(key) != null) {
             refilled -= INTERVAL_NANOS;

@@ -52,22 +52,21 @@ public final class WorkerPool implements AutoCloseable {
      * A pool for reads of users, in which long tasks get a low priority. Each workload group may use this many threads.
      */
     static WorkerPool forReads(String name, int threads, int queueCapacity, Ledger ledger) {
-        return new WorkerPool(
-                name,
-                threads,
-                queueCapacity,
-                new FairExecutor.Scheduling(spareThreads(threads), true, ledger::addCpu),
-                ledger,
-                platformThreads(name));
+        return forUsers(name, threads, queueCapacity, true, ledger);
     }
 
     /** Like {@link #forReads}. Long tasks keep their priority, because other writes wait for their locks. */
     static WorkerPool forWrites(String name, int threads, int queueCapacity, Ledger ledger) {
+        return forUsers(name, threads, queueCapacity, false, ledger);
+    }
+
+    private static WorkerPool forUsers(
+            String name, int threads, int queueCapacity, boolean lowersLongTasks, Ledger ledger) {
         return new WorkerPool(
                 name,
                 threads,
                 queueCapacity,
-                new FairExecutor.Scheduling(spareThreads(threads), false, ledger::addCpu),
+                new FairExecutor.Scheduling(spareThreads(threads), lowersLongTasks, ledger::addCpu),
                 ledger,
                 platformThreads(name));
     }

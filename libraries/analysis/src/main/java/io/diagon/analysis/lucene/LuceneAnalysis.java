@@ -29,7 +29,7 @@ import org.opensearch.lucene.analysis.miscellaneous.DisableGraphAttribute;
 
 /**
  * The analyzers that OpenSearch builds for the settings of an index. The methods throw any exception for invalid
- * definitions and texts. An instance holds only heap, so nobody closes it. Thread-safe.
+ * definitions and texts. An instance holds only heap, and needs no closing. Thread-safe.
  */
 public final class LuceneAnalysis {
     private static final int POSITION_INCREMENT_GAP = 100;

@@ -14,7 +14,7 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The analyzers of the indices in use. Nobody knows their sizes, because they keep buffers for each thread. So the
+ * The analyzers of the indices in use. Their sizes are unknown, because they keep buffers for each thread. So the
  * collector may take them, and the worker drops them all when its heap fills. Thread-safe.
  */
 final class AnalyzerCache {

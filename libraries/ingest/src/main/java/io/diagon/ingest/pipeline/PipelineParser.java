@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param factories by type of processor
  */
 public record PipelineParser(Map<String, Operation.Factory> factories, Scripts scripts) {
-    /** The heap of a parsed pipeline. It outlives its request, so the supervisor could blame nobody for it. */
+    /** The heap of a parsed pipeline. It outlives its request, so the supervisor cannot blame a request for it. */
     private static final long MAX_BYTES = 32 << 20;
 
     private static final int PROCESSOR_BYTES = 1024;

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A data node keeps its documents, whatever happens to its worker. */
+/** A data node keeps its documents when its worker ends. */
 @Tag("full")
 class TextWorkerTest {
     private static final String NODE = "data-node-0";
