@@ -1,25 +1,31 @@
 package io.diagon.coordinator.http;
 
+import com.google.common.util.concurrent.Uninterruptibles;
+import com.sun.management.ThreadMXBean;
+import io.diagon.coordinator.core.tasks.Task;
+import io.diagon.coordinator.core.tasks.TaskRegistry;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.FairShare;
 import io.diagon.memory.RequestMemory;
 import io.diagon.memory.RequestScope;
 import io.diagon.worker.CancelReason;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A request in the process that has its connection. A request that proves large is cancelled and starts again in the
  * worker. A handler may catch the exception that says so, so the state of this scope decides. Thread-safe.
  */
 final class FrontScope extends RequestScope {
-    /** The reserved bytes and the steps of a small request, together. */
-    private static final long BUDGET = 8 << 20;
-    /** The same for all requests in progress: many small ones are large work too. */
-    static final long TOTAL_BUDGET = Math.max(2 * BUDGET, Runtime.getRuntime().maxMemory() / 8);
-    /** A request takes from the total in such steps, so most take nothing. */
+    private static final ThreadMXBean COUNTERS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+    /** A notification of all waiting requests at each end would cost more. */
+    private static final Duration ROOM_CHECK_INTERVAL = Duration.ofMillis(50);
+    /** A request takes from the budget in such steps. */
     private static final long STEP = 64 << 10;
 
     private enum State {
@@ -36,16 +42,22 @@ final class FrontScope extends RequestScope {
     private final AtomicLong spent = new AtomicLong();
     private volatile long renewedNanos;
     private volatile boolean isLate;
-    private final FairShare budgets;
+    private volatile boolean isAbandoned;
+    private volatile boolean hasChanged;
+    private final FrontBudget budget;
+    private volatile FairShare share;
     private volatile long taken;
     private boolean hasEnded;
+    private volatile TaskRegistry.@Nullable Request listed;
+    private @Nullable Task task;
 
     /** @param startNanos when the head of the request arrived */
-    FrontScope(long startNanos, RequestMemory request, FairShare budgets) {
+    FrontScope(long startNanos, RequestMemory request, FrontBudget budget) {
         this.startNanos = startNanos;
         this.renewedNanos = startNanos;
         this.memory = request.part();
-        this.budgets = budgets;
+        this.budget = budget;
+        this.share = budget.movable();
         memory.onClose(this::end);
     }
 
@@ -58,8 +70,47 @@ final class FrontScope extends RequestScope {
         return memory;
     }
 
-    void limitToSmallWork(boolean mayMove) {
-        state.set(mayMove ? State.MAY_MOVE : State.STAYS);
+    /** Limits the request to small work. Returns false if it must start in the worker, because there is no room. */
+    boolean tryEnter(Placement placement) {
+        state.set(State.MAY_MOVE);
+        return tryTakeUpTo(placement.entryBytes());
+    }
+
+    /** The same for a request that cannot move. Blocks until there is room. */
+    void awaitEntry(Placement placement) {
+        state.set(State.STAYS);
+        share = budget.fixed();
+        while (!tryTakeUpTo(placement.entryBytes())) {
+            checkWait();
+            Uninterruptibles.sleepUninterruptibly(ROOM_CHECK_INTERVAL);
+        }
+    }
+
+    void spendOnAdministration(long requestBytes) {
+        spend(budget.costOfAdministration(requestBytes));
+    }
+
+    /** All bytes that this thread has allocated. It is constant on a virtual thread. */
+    static long allocatedBytes() {
+        return COUNTERS.getCurrentThreadAllocatedBytes();
+    }
+
+    /**
+     * The request has allocated so much, and may hold it while it waits for data nodes. This counts also what no code
+     * has spent. It stops at the budget of a request, because the first requests load classes.
+     */
+    void hold(long bytes) {
+        long held = Math.min(bytes, FrontBudget.OF_REQUEST);
+        if (taken > 0 && held - taken >= STEP && !tryTakeUpTo(held)) {
+            takeUpTo(held);
+            startMove();
+        }
+    }
+
+    private void startMove() {
+        if (state.compareAndSet(State.MAY_MOVE, State.MOVES)) {
+            Thread.startVirtualThread(memory::abandon); // the caller may hold locks
+        }
     }
 
     @Override
@@ -69,9 +120,7 @@ final class FrontScope extends RequestScope {
 
     @Override
     public void requireWorker() {
-        if (state.compareAndSet(State.MAY_MOVE, State.MOVES)) {
-            Thread.startVirtualThread(memory::abandon); // the caller may hold locks
-        }
+        startMove();
         checkCancelled();
         if (state.get() == State.STAYS) {
             throw new SearchException(
@@ -83,6 +132,7 @@ final class FrontScope extends RequestScope {
     public void beforeChange() {
         state.compareAndSet(State.MAY_MOVE, State.STAYS);
         checkCancelled();
+        hasChanged = true;
     }
 
     /** Decides for good whether the worker answers. */
@@ -100,11 +150,10 @@ final class FrontScope extends RequestScope {
     public void spend(long steps) {
         if (isInFront()) {
             long total = spent.addAndGet(steps);
-            if (total > BUDGET || (total - taken >= STEP && !tryTakeUpTo(total))) {
-
+            if (total > FrontBudget.OF_REQUEST || (total - taken >= STEP && !tryTakeUpTo(total))) {
                 requireWorker();
             }
-        } else if (Thread.currentThread().isVirtual() && spent.addAndGet(steps) > BUDGET) {
+        } else if (Thread.currentThread().isVirtual() && spent.addAndGet(steps) > FrontBudget.OF_REQUEST) {
             spent.set(0);
             Thread.yield(); // nothing preempts a virtual thread, and all requests share one carrier for each core
         }
@@ -114,17 +163,24 @@ final class FrontScope extends RequestScope {
         if (hasEnded || total <= taken) {
             return true;
         }
-        boolean isGranted = budgets.tryAcquire(memory.user(), total - taken);
+        boolean isGranted = share.tryAcquire(memory.user(), total - taken);
         if (isGranted) {
             taken = total;
         }
         return isGranted;
     }
 
+    private synchronized void takeUpTo(long total) {
+        if (!hasEnded && total > taken) {
+            share.add(memory.user(), total - taken);
+            taken = total;
+        }
+    }
+
     private synchronized void end() {
         hasEnded = true;
         if (taken > 0) {
-            budgets.release(memory.user(), taken);
+            share.release(memory.user(), taken);
         }
     }
 
@@ -152,11 +208,50 @@ final class FrontScope extends RequestScope {
         renewedNanos = System.nanoTime();
     }
 
-    /** Cancels the searches of a late request. A wait for shards or for a snapshot has a timeout of its own. */
-    void checkDeadline(long nowNanos, Duration limit) {
-        if (limit.minusNanos(nowNanos - renewedNanos).isNegative()) {
+    @Override
+    public void extendDeadline() {
+        renewedNanos = System.nanoTime() + LONG_WAIT.toNanos();
+    }
+
+    @Override
+    public void checkWait() {
+        checkCancelled();
+        if (isAbandoned && !hasChanged) {
+            throw CancelReason.DISCONNECT.toException();
+        }
+        if (exceedsDeadline(System.nanoTime()) && !memory.isClosed()) { // a background task outlives its request
+            throw CancelReason.DEADLINE.toException();
+        }
+    }
+
+    /** The client has gone. */
+    void abandon() {
+        isAbandoned = true;
+    }
+
+    /** Cancels the searches of a late request. */
+    void checkDeadline(long nowNanos) {
+        if (exceedsDeadline(nowNanos)) {
             isLate = true;
             memory.abandon();
         }
+    }
+
+    private boolean exceedsDeadline(long nowNanos) {
+        return budget.timeLimit().minusNanos(nowNanos - renewedNanos).isNegative();
+    }
+
+    /** Lets {@code _tasks} list the request. */
+    void describe(TaskRegistry.Request description) {
+        listed = description;
+    }
+
+    /** Creates the task only now, so a request that nobody lists costs nothing. */
+    synchronized Optional<Task> task(TaskRegistry registry) {
+        TaskRegistry.Request description = listed;
+        if (task == null && description != null) {
+            task = registry.newSmallTask(description, startNanos);
+        }
+        return hasEnded ? Optional.empty() : Optional.ofNullable(task);
     }
 }

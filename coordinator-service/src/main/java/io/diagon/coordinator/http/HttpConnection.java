@@ -316,7 +316,7 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
                 && (headBytes().peak() <= LARGE_HEAD_BYTES || !queued.isEmpty())
                 && !connections.stopping()
                 && HttpUtil.isKeepAlive(current.request());
-        FrontScope started = new FrontScope(current.since(), current.body().memory(), connections.budgets());
+        FrontScope started = new FrontScope(current.since(), current.body().memory(), connections.budget());
         scope = started;
         HttpResponseStream response = new HttpResponseStream(this, current.request(), keepAlive);
         connections
@@ -430,6 +430,11 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
         return isProcessing || isLoggingIn || incoming != null;
     }
 
+    @Nullable
+    FrontScope scope() {
+        return scope;
+    }
+
     boolean isRefused() {
         return isRefused;
     }
@@ -444,7 +449,7 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
         Incoming current = incoming;
         FrontScope running = scope;
         if (running != null) {
-            running.checkDeadline(now, limits.requestTimeout().get());
+            running.checkDeadline(now);
         }
         if (isProcessing && (current == null || !current.isStreamed() || current.waitsForWorker())) {
             return;
@@ -474,7 +479,7 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
         long seconds = TimeUnit.NANOSECONDS.toSeconds(now - request.since());
         return now - lastRead > limits.readTimeout().toNanos()
                 || (seconds > MIN_RATE_AFTER_SECONDS && request.body().receivedBytes() < seconds * MIN_BYTES_PER_SECOND)
-                || seconds > limits.requestTimeout().get().toSeconds();
+                || seconds > limits.budget().timeLimit().toSeconds();
     }
 
     @Override
@@ -487,6 +492,7 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
         }
         if (processed != null) {
             processed.abandon();
+            Objects.requireNonNull(scope).abandon();
         }
         dropQueue();
         ctx.fireChannelInactive();

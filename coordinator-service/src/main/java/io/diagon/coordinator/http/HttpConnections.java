@@ -12,7 +12,7 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
-import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.context.SmartLifecycle;
@@ -49,7 +49,7 @@ final class HttpConnections implements SmartLifecycle {
             long unsentBytes,
             Duration idleTimeout,
             Duration readTimeout,
-            Supplier<Duration> requestTimeout,
+            FrontBudget budget,
             BooleanSupplier isHeapFull) {}
 
     private final RestDispatcher dispatcher;
@@ -59,7 +59,6 @@ final class HttpConnections implements SmartLifecycle {
     private final RequestHeads heads;
     private final UnsentResponses unsent;
     private final FairShare busy;
-    private final FairShare budgets = new FairShare(() -> FrontScope.TOTAL_BUDGET);
     private final ConnectionStats stats;
     private final Limits limits;
     private final String managementPath;
@@ -135,8 +134,13 @@ final class HttpConnections implements SmartLifecycle {
         return unsent;
     }
 
-    FairShare budgets() {
-        return budgets;
+    FrontBudget budget() {
+        return limits.budget();
+    }
+
+    /** The requests in progress whose clients are connected. */
+    Stream<FrontScope> requests() {
+        return open.stream().flatMap(connection -> Stream.ofNullable(connection.scope()));
     }
 
     RequestHeads heads() {

@@ -60,6 +60,7 @@ final class HttpResponseStream extends OutputStream implements RestResponse.Chun
             DefaultHttpHeadersFactory.headersFactory().newHeaders();
     private boolean keepAlive;
     private boolean isRelayed;
+    private boolean allowsChunks = true;
     private int status = HttpResponseStatus.OK.code();
     /** From the pool of the connection, which sends it without a copy. {@link #finish} or {@link #abort} returns it. */
     private ByteBuf part = Unpooled.EMPTY_BUFFER;
@@ -88,6 +89,11 @@ final class HttpResponseStream extends OutputStream implements RestResponse.Chun
     @Override
     public void header(CharSequence name, String value) {
         headers.set(name, value);
+    }
+
+    /** Without chunks, a long response fails on any thread as it does on an event loop. */
+    void allowChunks(boolean allows) {
+        allowsChunks = allows;
     }
 
     /** Whether a chunk has been sent, so that status and headers can not change any more. */
@@ -161,7 +167,9 @@ final class HttpResponseStream extends OutputStream implements RestResponse.Chun
     }
 
     private void sendPart() throws IOException {
-        EventLoops.requireOtherThread();
+        if (!allowsChunks || EventLoops.isCurrentThread()) {
+            throw new Attempt.Abandoned();
+        }
         Future<?> before = lastPart;
         if (before == null) {
             chooseEncoding();

@@ -24,7 +24,7 @@ record OpenAccess(Supplier<ClusterState> state) implements RestSecurity {
             return CompletableFuture.completedFuture(
                     new InGroup(Senders.keyOf(Identity.UNRESTRICTED, Map.of(), group, state.get())));
         } catch (SearchException refusal) {
-            return CompletableFuture.completedFuture((_, _) -> {
+            return CompletableFuture.completedFuture(_ -> {
                 throw refusal;
             });
         }
@@ -32,7 +32,7 @@ record OpenAccess(Supplier<ClusterState> state) implements RestSecurity {
 
     record InGroup(String user) implements Login {
         @Override
-        public Access authorize(Action action, String indices) {
+        public Access authorize(Action action) {
             return Access.UNRESTRICTED;
         }
     }

@@ -8,13 +8,21 @@ import java.util.Set;
 
 /** The process of a coordinator that answers a request. An action that this type does not name runs in the worker. */
 enum Placement {
-    /** It needs the logins, tasks or statistics of the front. The worker only decodes its body. */
-    FRONT(Placement.MAX_BODY_BYTES),
+    /** Only the front can answer this and the next three kinds. The worker only decodes their bodies. */
+    FRONT(Placement.MAX_BODY_BYTES, 0),
+    /** It needs no role. */
+    ACCOUNT(8 << 10, 0),
+    /** It holds little, but may wait for long. */
+    STATUS(8 << 10, 256 << 10),
+    /** It collects the statistics of all shards, or all tasks. */
+    STATISTICS(8 << 10, 4 << 20),
     /** It runs in the front while it is small. */
-    SMALL(64 << 10),
+    SMALL(64 << 10, 64 << 10),
     /** The same. Beside twelve bulks of 2,000 documents, garbage collections paused a search for 275 ms. */
-    SMALL_WRITE(128 << 10),
-    WORKER(-1);
+    SMALL_WRITE(128 << 10, 64 << 10),
+    /** It runs in the front while the cluster state is small too. */
+    ADMINISTRATION(64 << 10, 1 << 20),
+    WORKER(-1, 0);
 
     /** The front holds no more of any body. */
     static final int MAX_BODY_BYTES = 1 << 20;
@@ -22,9 +30,12 @@ enum Placement {
     /** The items of a request repeat the values of its URL. So a longer one starts in the worker. */
     static final int MAX_URL_LENGTH = 2 << 10;
 
-    private static final Set<Action> OF_FRONT = EnumSet.of(
-            Action.MAIN,
-            Action.HEALTH,
+    /** The front writes no longer response to a request that can move. */
+    static final int MAX_RESPONSE_BYTES = 4 << 20;
+
+    private static final Set<Action> OF_STATUS =
+            EnumSet.of(Action.HEALTH, Action.GET_TASK, Action.RETHROTTLE, Action.RELOAD_SECURE_SETTINGS);
+    private static final Set<Action> OF_STATISTICS = EnumSet.of(
             Action.CLUSTER_STATS,
             Action.NODES_INFO,
             Action.NODES_STATS,
@@ -34,18 +45,14 @@ enum Placement {
             Action.KNN_STATS,
             Action.EMBEDDING_STATS,
             Action.PROMETHEUS,
-            Action.GET_TASK,
             Action.LIST_TASKS,
             Action.CANCEL_TASKS,
-            Action.RETHROTTLE,
-            Action.RELOAD_SECURE_SETTINGS,
-            Action.TOP_QUERIES,
-            Action.WHO_AM_I);
+            Action.TOP_QUERIES);
     private static final Set<Action> WRITES = EnumSet.of(Action.INDEX, Action.DELETE, Action.BULK);
     private static final Set<Action> READS_AND_UPDATES = EnumSet.of(
             Action.SEARCH, Action.MULTI_SEARCH, Action.GET, Action.MULTI_GET, Action.CREATE_PIT, Action.UPDATE);
     /** Patterns of permissions. */
-    private static final List<String> ADMINISTRATION = List.of(
+    private static final List<String> OF_ADMINISTRATION = List.of(
             "indices:admin/*",
             "indices:monitor/*",
             "cluster:monitor/*",
@@ -61,32 +68,59 @@ enum Placement {
             "cluster:admin/*/wlm/*",
             "cluster:admin/*/get",
             "cluster:admin/*/delete");
-    /** These take texts, patterns and queries, and only their names are administrative. */
+    /** These take texts, patterns, queries and templates, and only their names are administrative. */
     private static final Set<Action> OPEN_ENDED =
-            EnumSet.of(Action.ANALYZE, Action.VALIDATE_QUERY, Action.GET_FIELD_MAPPING, Action.REMOTE_INFO);
+            EnumSet.of(Action.ANALYZE, Action.VALIDATE_QUERY, Action.GET_FIELD_MAPPING, Action.REMOTE_INFO, Action.SIMULATE_TEMPLATE, Action.SIMULATE_INDEX);
 
     private final int maxBytes;
+    private final int entryBytes;
 
-    Placement(int maxBytes) {
+    Placement(int maxBytes, int entryBytes) {
         this.maxBytes = maxBytes;
+        this.entryBytes = entryBytes;
     }
 
     static Placement of(Action action) {
-        if (OF_FRONT.contains(action)
+        if (action == Action.ACCOUNT || action == Action.CONSOLE) {
+            return ACCOUNT;
+        }
+        if (action == Action.MAIN
+                || action == Action.WHO_AM_I
                 || (action.scope() != Action.Scope.INDEX && action.scope() != Action.Scope.CLUSTER)) {
             return FRONT;
+        }
+        if (OF_STATUS.contains(action)) {
+            return STATUS;
+        }
+        if (OF_STATISTICS.contains(action)) {
+            return STATISTICS;
         }
         if (WRITES.contains(action)) {
             return SMALL_WRITE;
         }
-        return READS_AND_UPDATES.contains(action)
-                        || (Wildcards.matchesAny(ADMINISTRATION, action.permission()) && !OPEN_ENDED.contains(action))
-                ? SMALL
+        if (READS_AND_UPDATES.contains(action)) {
+            return SMALL;
+        }
+        return Wildcards.matchesAny(OF_ADMINISTRATION, action.permission()) && !OPEN_ENDED.contains(action)
+                ? ADMINISTRATION
                 : WORKER;
+    }
+
+    /** Whether the worker can answer. */
+    boolean isMovable() {
+        return switch (this) {
+            case FRONT, ACCOUNT, STATUS, STATISTICS -> false;
+            case SMALL, SMALL_WRITE, ADMINISTRATION, WORKER -> true;
+        };
     }
 
     /** Of a body of JSON in the front. */
     int maxBytes() {
         return maxBytes;
+    }
+
+    /** The part of the {@link FrontBudget} that a request takes before it starts. */
+    int entryBytes() {
+        return entryBytes;
     }
 }

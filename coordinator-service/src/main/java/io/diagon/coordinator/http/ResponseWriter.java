@@ -1,5 +1,6 @@
 package io.diagon.coordinator.http;
 
+import com.google.common.collect.Maps;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -77,6 +78,31 @@ final class ResponseWriter {
         if (pretty) {
             out.write('\n');
         }
+    }
+
+    /** Whether the response has more bytes without its {@code filter_path}. Writes no more than these, to nowhere. */
+    static boolean exceeds(RestResponse.JsonResponse response, Map<String, String> parameters, long limit) {
+        long[] written = {0};
+        OutputStream counter = new OutputStream() {
+            @Override
+            public void write(int next) throws IOException {
+                write(new byte[1], 0, 1);
+            }
+
+            @Override
+            public void write(byte[] bytes, int offset, int length) throws IOException {
+                written[0] += length;
+                if (written[0] > limit) {
+                    throw new IOException("the response is too long");
+                }
+            }
+        };
+        try {
+            json(response, Maps.filterKeys(parameters, name -> !name.equals(GlobalParameters.FILTER_PATH.name())), counter);
+        } catch (IOException | RuntimeException | StackOverflowError _) {
+            // Writing the response reports any other failure.
+        }
+        return written[0] > limit;
     }
 
     /** Accepts any value, because the error about a bad one has to be written as well. */

@@ -7,7 +7,6 @@ import io.diagon.coordinator.core.worker.FrontClient;
 import io.diagon.coordinator.core.worker.NodeProcesses;
 import io.diagon.memory.Ledger;
 import io.diagon.memory.RequestBreaker;
-import io.diagon.settings.ClusterSettings;
 import io.diagon.tracing.Tracing;
 import io.diagon.worker.Worker;
 import io.micrometer.core.instrument.FunctionCounter;
@@ -87,6 +86,7 @@ class RestConfiguration {
             Optional<RestSecurity> security,
             RequestBodies bodies,
             Ledger ledger,
+            TaskRegistry tasks,
             LoopResources loops,
             ClusterStateWatcher watcher,
             @Value("${management.endpoints.web.base-path:/actuator}") String managementPath,
@@ -94,7 +94,7 @@ class RestConfiguration {
             @Value("${diagon.http.max-connections:0}") int maxConnections,
             @Value("${diagon.http.idle-timeout:1h}") Duration idle,
             @Value("${diagon.http.read-timeout:20s}") Duration readTimeout) {
-        return new HttpConnections(
+        HttpConnections connections = new HttpConnections(
                 dispatcher,
                 security.orElse(new OpenAccess(watcher::current)),
                 ledger,
@@ -106,11 +106,12 @@ class RestConfiguration {
                         UnsentResponses.DEFAULT_LIMIT,
                         idle,
                         readTimeout,
-                        () -> ClusterSettings.REQUEST_TIMEOUT.in(
-                                watcher.current().settings()),
+                        new FrontBudget(FrontBudget.DEFAULT_LIMIT, watcher::current),
                         HeapAlarm.OF_PROCESS::isOn),
                 security.isPresent() ? "" : managementPath,
                 loops.onServer(LoopResources.DEFAULT_NATIVE));
+        tasks.listSmallRequests(() -> connections.requests().flatMap(request -> request.task(tasks).stream()));
+        return connections;
     }
 
     @Bean

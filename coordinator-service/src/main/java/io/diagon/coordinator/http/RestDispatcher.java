@@ -2,8 +2,10 @@ package io.diagon.coordinator.http;
 
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.access.Access;
+import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.cluster.EventLoops;
 import io.diagon.coordinator.core.cluster.PendingResult;
+import io.diagon.coordinator.core.tasks.TaskRegistry;
 import io.diagon.dsl.format.DateMathNames;
 import io.diagon.error.Attempt;
 import io.diagon.error.ErrorCode;
@@ -16,10 +18,12 @@ import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
 import java.io.IOException;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -37,6 +41,15 @@ import org.slf4j.MDC;
  */
 final class RestDispatcher {
     private static final Logger LOG = LoggerFactory.getLogger(RestDispatcher.class);
+
+    /** The handlers of these actions register a task, which users can cancel. */
+    private static final Set<Action> WITH_OWN_TASK = EnumSet.of(
+            Action.SEARCH,
+            Action.MULTI_SEARCH,
+            Action.FORCE_MERGE,
+            Action.OPEN_INDEX,
+            Action.RESIZE,
+            Action.LIST_TASKS);
 
     private final RestRoutes routes;
     private final RestMetrics metrics;
@@ -96,6 +109,8 @@ final class RestDispatcher {
         private Trace trace = Trace.NONE;
         /** Lets the worker answer; null: the request cannot move. */
         private @Nullable Runnable move;
+        /** Whether the request changes nothing, and nobody knows the length of its response yet. */
+        private boolean mayMoveForResponse;
 
         Exchange(
                 HttpRequest request,
@@ -156,22 +171,19 @@ final class RestDispatcher {
                 RestRoute route = routes.withVariables(ofPath, query.keySet());
                 api = route.api();
                 route.checkParameters(path, query);
-                Map<String, String> parameters = new HashMap<>(query);
-                bind(ofPath, match.variables(), parameters);
                 if (!isAllowedOrigin) {
                     Cors.rejectOtherSites(request);
                 }
-                Access access = login.authorize(route.action(), parameters.getOrDefault("index", ""));
+                Access access = login.authorize(route.action());
                 route.requests().increment();
                 trace = loop == null
                         ? tracing.beginInWorker(request.headers()::get)
                         : tracing.begin(() -> method + " " + route.path(), request.headers()::get);
-                parameters.computeIfPresent("index", (_, indices) -> access.inTenant(indices));
                 BodyDecoder decoder = BodyDecoder.of(request, query, body, route.otherContentType());
                 if (login.isGuest() && decoder.isNeeded()) {
                     throw SearchException.invalid("a request without a login must have plain JSON");
                 }
-                Target target = new Target(method, path, parameters, access);
+                Target target = new Target(method, path, ofPath.variables(), match.variables(), access);
                 if (worker != null
                         && scope instanceof FrontScope front
                         && startsInWorker(worker, front, route, decoder, target)) {
@@ -193,10 +205,9 @@ final class RestDispatcher {
                 WorkerRequests to, FrontScope front, RestRoute route, BodyDecoder decoder, Target target) {
             var forwarded = new WorkerRequests.Request(
                     request, route.action(), sent, body, target.access(), login.peer(), front.startNanos());
-            front.limitToSmallWork(route.placement() != Placement.FRONT);
-            if (route.placement() == Placement.FRONT) {
+            if (!route.placement().isMovable()) {
                 if (body.rest() != null) {
-                    throw RequestBodies.tooLong(Placement.MAX_BODY_BYTES);
+                    throw RequestBodies.tooLong(route.placement().maxBytes());
                 }
                 if (decoder.isNeeded()) {
                     Thread.startVirtualThread(() -> handleDecoded(() -> to.decode(forwarded), route, target));
@@ -204,17 +215,17 @@ final class RestDispatcher {
                 return decoder.isNeeded();
             }
             boolean isRead = route.action().isRead();
-            move = () -> relay(
-                    to,
-                    forwarded,
-                    isRead || target.method() == RestMethod.GET || route.placement() == Placement.SMALL_WRITE);
+            boolean changesNothing = isRead || target.method() == RestMethod.GET;
+            move = () -> relay(to, forwarded, changesNothing || route.placement() == Placement.SMALL_WRITE);
             if (body.rest() == null
                     && request.uri().length() <= Placement.MAX_URL_LENGTH
                     && decoder.isSmall(body.size(), route.placement().maxBytes())
                     && query.getOrDefault(GlobalParameters.FILTER_PATH.name(), "")
                                     .length()
                             <= PathFilter.SHORT_LENGTH
-                    && (!isRead || ContentFormat.of(query) == ContentFormat.JSON)) {
+                    && (!isRead || ContentFormat.of(query) == ContentFormat.JSON)
+                    && front.tryEnter(route.placement())) {
+                mayMoveForResponse = changesNothing;
                 return false;
             }
             moveToWorker(front);
@@ -235,6 +246,8 @@ final class RestDispatcher {
         private void moveToWorker(FrontScope front) {
             Runnable relay = Objects.requireNonNull(move);
             move = null;
+            mayMoveForResponse = false;
+            out.allowChunks(true);
             cause = null;
             trace.inject(request.headers()::set);
             Thread.startVirtualThread(() -> {
@@ -266,11 +279,13 @@ final class RestDispatcher {
             }
         }
 
-        private record Target(RestMethod method, String path, Map<String, String> parameters, Access access) {}
+        /** The names and the values are those of the variables in the path. */
+        private record Target(RestMethod method, String path, List<String> names, List<String> values, Access access) {}
 
         private void handle(RestRoute route, BodyDecoder decoder, Target target) {
             inContext(() -> {
                 RestResponse response;
+                long allocated = move == null ? 0 : FrontScope.allocatedBytes();
                 try {
                     Attempt<RestResponse> attempt = Attempt.of(() -> call(route, decoder, target));
                     if (attempt.needs(Attempt.Threads.WORKERS) && EventLoops.isCurrentThread()) {
@@ -278,6 +293,9 @@ final class RestDispatcher {
                         return;
                     }
                     response = attempt.get();
+                    if (move != null && scope instanceof FrontScope front) {
+                        front.hold(FrontScope.allocatedBytes() - allocated);
+                    }
                 } catch (RuntimeException | Error failure) {
                     response = onFailure(failure);
                 }
@@ -360,18 +378,45 @@ final class RestDispatcher {
 
         private RestResponse call(RestRoute route, BodyDecoder decoder, Target target) {
             decoder.decode(body);
-            if (scope.isInFront() && body.size() > route.placement().maxBytes()) {
-                scope.requireWorker();
+            if (scope instanceof FrontScope front) {
+                enter(front, route);
             }
+            Map<String, String> parameters = new HashMap<>(query);
+            for (int i = 0; i < target.values().size(); i++) {
+                parameters.put(target.names().get(i), target.values().get(i));
+            }
+            parameters.computeIfPresent(
+                    "index",
+                    (_, names) -> target.access().inTenant(DateMathNames.resolve(names, System.currentTimeMillis())));
+            login.checkIndices(target.access(), parameters.getOrDefault("index", ""));
             return route.handler()
                     .handle(new RestRequest(
                             target.method(),
                             target.path(),
-                            new ParameterValues(target.parameters()),
+                            new ParameterValues(parameters),
                             body.content(),
                             scope instanceof FrontScope front ? front.memory() : body.memory(),
                             target.access(),
                             login.peer()));
+        }
+
+        private void enter(FrontScope front, RestRoute route) {
+            Placement placement = route.placement();
+            if (placement != Placement.WORKER && !WITH_OWN_TASK.contains(route.action())) {
+                front.describe(new TaskRegistry.Request(route.action().permission(), () -> "", opaqueId));
+            }
+            if (worker == null) {
+                return;
+            }
+            if (body.size() > placement.maxBytes()) {
+                front.preferWorker();
+                throw RequestBodies.tooLong(placement.maxBytes());
+            }
+            if (placement == Placement.ADMINISTRATION) {
+                front.spendOnAdministration((long) body.size() + request.uri().length());
+            } else if (!placement.isMovable()) {
+                front.awaitEntry(placement);
+            }
         }
 
         private RestResponse onFailure(Throwable failure) {
@@ -387,16 +432,23 @@ final class RestDispatcher {
         }
 
         private void respond(RestResponse response) {
-            if (move != null && scope instanceof FrontScope front && front.moves()) {
+            respond(response, query.containsKey(GlobalParameters.FILTER_PATH.name()));
+        }
+
+        /** @param mayBeLong whether the response has exceeded one chunk, or a filter hides its length */
+        private void respond(RestResponse response, boolean mayBeLong) {
+            if (move != null && scope instanceof FrontScope front
+                    && (front.moves() || (mayBeLong && isTooLong(response)))) {
                 moveToWorker(front);
                 return;
             }
             try {
                 audit(response.status());
+                out.allowChunks(!mayMoveForResponse);
                 write(response);
             } catch (Attempt.Abandoned tooLong) {
                 out.reset();
-                Thread.startVirtualThread(() -> inContext(() -> respond(response)));
+                Thread.startVirtualThread(() -> inContext(() -> respond(response, true)));
                 return;
             } catch (IOException | RuntimeException | Error thrown) {
                 Throwable failure = scope.explain(thrown);
@@ -407,6 +459,15 @@ final class RestDispatcher {
                 LOG.debug("response could not be sent", failure);
             }
             end();
+        }
+
+        /** A few objects can make a huge response, such as empty buckets with a long name in each. */
+        private boolean isTooLong(RestResponse response) {
+            boolean mayMove = mayMoveForResponse;
+            mayMoveForResponse = false;
+            return mayMove
+                    && response instanceof RestResponse.JsonResponse json
+                    && ResponseWriter.exceeds(json, query, Placement.MAX_RESPONSE_BYTES);
         }
 
         private void end() {
@@ -466,12 +527,5 @@ final class RestDispatcher {
         return RestErrors.plain(
                 405,
                 "Incorrect HTTP method for uri [" + uri + "] and method [" + method + "], allowed: [" + allowed + "]");
-    }
-
-    private static void bind(RestRoute route, List<String> values, Map<String, String> parameters) {
-        for (int i = 0; i < values.size(); i++) {
-            parameters.put(route.variables().get(i), values.get(i));
-        }
-        parameters.computeIfPresent("index", (_, names) -> DateMathNames.resolve(names, System.currentTimeMillis()));
     }
 }

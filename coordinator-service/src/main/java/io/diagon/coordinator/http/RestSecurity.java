@@ -32,14 +32,17 @@ public interface RestSecurity {
 
     /** The login of one request. */
     interface Login {
-        CompletableFuture<Login> UNRESTRICTED = CompletableFuture.completedFuture((_, _) -> Access.UNRESTRICTED);
+        CompletableFuture<Login> UNRESTRICTED = CompletableFuture.completedFuture(_ -> Access.UNRESTRICTED);
+
+        /** Fails unless the user may take the action. */
+        Access authorize(Action action);
 
         /**
-         * Fails unless the user may take the action.
+         * Fails unless the user may name the indices. This work grows with the cluster, so it may move the request.
          *
-         * @param indices the index expression in the URL; empty: none
+         * @param indices the index expression in the URL, in the user's tenant; empty: none
          */
-        Access authorize(Action action, String indices);
+        default void checkIndices(Access access, String indices) {}
 
         /** Why the login has failed; null if it has not. */
         default @Nullable SearchException refusal() {

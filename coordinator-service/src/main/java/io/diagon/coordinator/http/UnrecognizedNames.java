@@ -7,6 +7,9 @@ import java.util.List;
 
 /** The error for names that a request must not have, such as URL parameters and metrics. It suggests similar ones. */
 public final class UnrecognizedNames {
+    /** An event loop compares each of these with all known names. */
+    private static final int MAX_SUGGESTIONS = 10;
+
     private UnrecognizedNames() {}
 
     /**
@@ -24,7 +27,7 @@ public final class UnrecognizedNames {
         String separator = "";
         for (String name : unknown) {
             reason.append(separator).append('[').append(name).append(']');
-            ClosestName.find(name, known)
+            ClosestName.find(name, unknown.size() > MAX_SUGGESTIONS ? List.of() : known)
                     .ifPresent(meant ->
                             reason.append(" -> did you mean [").append(meant).append("]?"));
             separator = ", ";

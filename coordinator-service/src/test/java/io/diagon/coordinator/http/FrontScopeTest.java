@@ -4,18 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.search.SearchBodyParser;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
-import io.diagon.memory.FairShare;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
 import io.diagon.memory.RequestScope;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,7 +30,7 @@ class FrontScopeTest {
             + "', 'fields': ['" + "f".repeat(10_000) + "']}}";
 
     private final RequestMemory requests = new RequestBreaker(() -> Long.MAX_VALUE).open();
-    private final FairShare budgets = new FairShare(() -> 32 << 20);
+    private final FrontBudget budget = new FrontBudget(32 << 20, () -> ClusterState.UNKNOWN);
 
     @ParameterizedTest
     @ValueSource(
@@ -83,7 +86,50 @@ class FrontScopeTest {
         Runnable small = () -> RequestScope.current().spend(4 << 20);
         assertThat(Stream.generate(() -> moves(small)).limit(9)).endsWith(false, true);
         requests.close();
-        assertThat(budgets.used()).isZero();
+        assertThat(budget.movable().used()).isZero();
+    }
+
+    @Test
+    void aFloodOfOneUserLeavesRoomForOthers() {
+        assertThat(Stream.generate(() -> scopeOf("greedy", 0).tryEnter(Placement.SMALL)).limit(410))
+                .endsWith(true, false);
+        assertThat(scopeOf("other", 0).tryEnter(Placement.SMALL)).isTrue();
+    }
+
+    @Test
+    void aRequestThatHasAllocatedMuchMovesWhenTheBudgetIsShort() {
+        Runnable allocates = () -> ((FrontScope) RequestScope.current()).hold(100 << 20);
+        assertThat(scopeOf("other", 0).tryEnter(Placement.SMALL)).isTrue();
+        assertThat(Stream.generate(() -> moves(allocates)).limit(4)).endsWith(false, true);
+    }
+
+    @Test
+    void statisticsWaitForRoomUntilTheirClientGoes() {
+        for (int i = 0; i < 6; i++) {
+            scopeOf("greedy", 0).awaitEntry(Placement.STATISTICS);
+        }
+        FrontScope seventh = scopeOf("greedy", 0);
+        seventh.abandon();
+
+        assertThatThrownBy(() -> seventh.awaitEntry(Placement.STATISTICS)).hasMessageContaining("closed");
+        scopeOf("other", 0).awaitEntry(Placement.STATISTICS);
+    }
+
+    @Test
+    void aWaitForTheClusterStateEndsAtTheDeadlineUnlessThatIsExtended() {
+        FrontScope late = scopeOf("user", 11);
+        try (var watcher = new ClusterStateWatcher((_, _) -> Optional.empty(), Duration.ZERO, false)) {
+            Runnable waits = () -> assertThat(watcher.await(_ -> false, Duration.ofMillis(1))).isFalse();
+
+            assertThatThrownBy(() -> late.run(waits)).hasMessageContaining("time limit");
+            late.extendDeadline();
+            late.run(waits);
+        }
+    }
+
+    private FrontScope scopeOf(String user, int minutesAgo) {
+        return new FrontScope(
+                System.nanoTime() - Duration.ofMinutes(minutesAgo).toNanos(), requests.breaker().open(user), budget);
     }
 
     private static void parse(String body) {
@@ -94,9 +140,10 @@ class FrontScopeTest {
     }
 
     private boolean moves(Runnable work) {
-
-        FrontScope scope = new FrontScope(0, requests, budgets);
-        scope.limitToSmallWork(true);
+        FrontScope scope = new FrontScope(0, requests, budget);
+        if (!scope.tryEnter(Placement.SMALL)) {
+            return true;
+        }
         try {
             scope.run(work);
         } catch (SearchException failure) {

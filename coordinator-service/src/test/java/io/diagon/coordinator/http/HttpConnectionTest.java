@@ -2,6 +2,7 @@ package io.diagon.coordinator.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.api.security.Authenticator;
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.access.Action;
@@ -64,7 +65,7 @@ class HttpConnectionTest {
 
     private record Refused(SearchException refusal) implements RestSecurity.Login {
         @Override
-        public Access authorize(Action action, String indices) {
+        public Access authorize(Action action) {
             throw refusal;
         }
     }
@@ -128,7 +129,7 @@ class HttpConnectionTest {
                         MEMORY_BYTES,
                         Duration.ofHours(1),
                         Duration.ofHours(1),
-                        () -> Duration.ofHours(1),
+                        new FrontBudget(MEMORY_BYTES, () -> ClusterState.UNKNOWN),
                         () -> isHeapFull),
                 "/actuator",
                 loop);

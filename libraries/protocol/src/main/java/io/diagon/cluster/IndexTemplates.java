@@ -2,6 +2,7 @@ package io.diagon.cluster;
 
 import io.diagon.index.FieldTypes;
 import io.diagon.index.Wildcards;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.IndexDefinition;
 import io.diagon.protocol.cluster.IndexTemplate;
 import io.diagon.protocol.cluster.IndexTemplate.Kind;
@@ -67,7 +68,10 @@ public final class IndexTemplates {
     /** Later definitions win. A setting that is null removes the value of the earlier definitions. */
     public static IndexDefinition merge(List<IndexDefinition> definitions) {
         IndexDefinition.Builder merged = IndexDefinition.newBuilder();
+        long bytes = 0;
         for (IndexDefinition next : definitions) {
+            bytes += next.getSerializedSize();
+            RequestScope.current().spend(16 * bytes); // each step builds the earlier definitions again
             next.getNullSettingsList().forEach(merged::removeSettings);
             merged.putAllSettings(next.getSettingsMap())
                     .addAllNullSettings(next.getNullSettingsList())

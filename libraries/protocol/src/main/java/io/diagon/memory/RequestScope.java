@@ -1,11 +1,16 @@
 package io.diagon.memory;
 
+import java.time.Duration;
+
 /**
  * The request for which a thread works, as the process supervises it. This class stands for work that no process
  * supervises. {@link CurrentUser#bound} carries a scope to another thread. Thread-safe.
  */
 public class RequestScope {
     public static final RequestScope NONE = new RequestScope();
+    /** See {@link #extendDeadline}. */
+    protected static final Duration LONG_WAIT = Duration.ofDays(1);
+
     private static final ScopedValue<RequestScope> CURRENT = ScopedValue.newInstance();
 
     protected RequestScope() {}
@@ -85,6 +90,15 @@ public class RequestScope {
 
     /** Work in batches calls this for each one, so the deadline applies to a batch. */
     public void renewDeadline() {}
+
+    /** Precedes a wait for a merge, a snapshot or a resize, which may take hours. The request gets another day. */
+    public void extendDeadline() {}
+
+    /**
+     * A thread that waits calls this each second. It throws after the deadline, or if the client has gone before any
+     * change. A worker interrupts its threads instead.
+     */
+    public void checkWait() {}
 
     /** Lets the work go on when its client goes. Only the supervisor's limits then run the given action. */
     public void detach(Runnable cancel) {}

@@ -149,6 +149,11 @@ public final class WorkerTask extends RequestScope {
     }
 
     @Override
+    public void extendDeadline() {
+        deadlineNanos = System.nanoTime() + header.getLimitNanos() + LONG_WAIT.toNanos();
+    }
+
+    @Override
     public void detach(Runnable cancel) {
         isDetached = true;
         onCancel(cancel);

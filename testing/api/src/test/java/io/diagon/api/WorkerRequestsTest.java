@@ -2,11 +2,13 @@ package io.diagon.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.coordinator.core.admin.WorkloadStats;
 import io.diagon.testing.Poll;
 import io.diagon.testing.Repository;
 import io.diagon.worker.Supervisor;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** A client cannot tell which process of a coordinator answers. */
 class WorkerRequestsTest extends SecureClusterTest {
@@ -41,6 +43,43 @@ class WorkerRequestsTest extends SecureClusterTest {
                 .hasSize(150)
                 .containsOnly(TEXT);
         assertThat(WORKERS.workers()).hasSize(1);
+    }
+
+    @Test
+    void aSmallSearchWithAHugeResponseMoves() {
+        String search = """
+            {"size": 0, "aggs": {"a": {"aggs": {"%s": {"sum": {"field": "n"}}},
+              "histogram": {"field": "n", "interval": 1, "extended_bounds": {"min": 1, "max": 1000}}}}}"""
+                .formatted("n".repeat(5000));
+
+        assertThat(inWorker("plain", "POST", "/pages/_search", search).at("/aggregations/a/buckets"))
+                .hasSize(1000);
+        assertThat(inWorker("filtered", "POST", "/pages/_search?filter_path=took", search)).hasSize(1);
+    }
+
+    @Test
+    void manySearchesOfOneRequestMove() {
+        assertThat(inWorker("many", "POST", "/none*/_msearch", "{}\n{}\n".repeat(2000)).get("responses"))
+                .hasSize(2000);
+    }
+
+    @Test
+    void administrationMovesWhileTheStateIsLarge() {
+        ADMIN.ok("PUT", "/wide", "{\"mappings\": {\"_meta\": {\"a\": \"" + TEXT.repeat(3) + "\"}}}");
+
+        inWorker("owner", "DELETE", "/wide", "");
+    }
+
+    /** Of a coordinator, only the worker counts the CPU time of users. */
+    private static JsonNode inWorker(String name, String method, String path, String body) {
+        JsonNode response = user(name, """
+            {"cluster_permissions": ["*"],
+              "index_permissions": [{"index_patterns": ["*"], "allowed_actions": ["*"]}]}""").ok(method, path, body);
+        Poll.until(
+                "the worker has answered",
+                () -> cluster.coordinator().getBean(WorkloadStats.class).own().stream()
+                        .anyMatch(usage -> usage.getUser().endsWith(name) && usage.getCpuNanos() > 0));
+        return response;
     }
 
     @Test
@@ -89,6 +128,7 @@ class WorkerRequestsTest extends SecureClusterTest {
 
         assertThat(nobody.status("POST", "/_bulk", bulk(30))).isEqualTo(403);
         assertThat(nobody.status("PUT", API + "account", bulk(30))).isEqualTo(413);
+        assertThat(nobody.status("PUT", API + "account", bulk(1))).isEqualTo(413);
         assertThat(nobody.status("GET", API + "account", "")).isEqualTo(200);
     }
 }

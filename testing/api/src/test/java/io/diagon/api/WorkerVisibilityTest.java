@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
@@ -100,6 +101,18 @@ class WorkerVisibilityTest extends SecureClusterTest {
             Poll.until("it has ended", () -> tasks("*bulk").isEmpty());
             assertThat(socket.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 400");
         }
+    }
+
+    @Test
+    void aSmallRequestIsATaskWhileItWaits() {
+        var health = CompletableFuture.runAsync(() -> ADMIN.ok("GET", "/_cluster/health/awaited", ""));
+        Poll.until("it is listed", () -> tasks("*health").size() == 1);
+        assertThat(tasks("*health").at("/0/cancellable").asBoolean()).isFalse();
+
+        ADMIN.ok("PUT", "/awaited", "");
+
+        health.join();
+        Poll.until("it has ended", () -> tasks("*health").isEmpty());
     }
 
     @Test

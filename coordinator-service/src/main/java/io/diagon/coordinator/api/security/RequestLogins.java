@@ -31,6 +31,7 @@ import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -247,7 +248,7 @@ public final class RequestLogins implements RestSecurity {
 
     private record Guest(Peer peer) implements Login {
         @Override
-        public Access authorize(Action action, String indices) {
+        public Access authorize(Action action) {
             if (action.scope() != Action.Scope.GUEST) {
                 throw Authenticator.unauthorized();
             }
@@ -267,7 +268,7 @@ public final class RequestLogins implements RestSecurity {
 
     private record Refused(SearchException refusal, String challenge) implements Login {
         @Override
-        public Access authorize(Action action, String indices) {
+        public Access authorize(Action action) {
             throw refusal;
         }
     }
@@ -294,9 +295,9 @@ public final class RequestLogins implements RestSecurity {
         }
 
         @Override
-        public Access authorize(Action ofRoute, String expression) {
+        public Access authorize(Action ofRoute) {
             action = ofRoute;
-            Access access = Access.toRoute(
+            return Access.toRoute(
                     user,
                     tenant,
                     ofRoute,
@@ -307,12 +308,14 @@ public final class RequestLogins implements RestSecurity {
                     },
                     matched::add,
                     audit.compliance(request, user.name()));
-            String indices = access.inTenant(expression);
+        }
+
+        @Override
+        public void checkIndices(Access access, String indices) {
             access.checkExpression(state.get(), indices);
-            if (!indices.isEmpty() && audit.isLogged(ofRoute, request.method())) {
+            if (!indices.isEmpty() && audit.isLogged(Objects.requireNonNull(action), request.method())) {
                 matched.addAll(matching(access.view(state.get()), indices));
             }
-            return access;
         }
 
         @Override

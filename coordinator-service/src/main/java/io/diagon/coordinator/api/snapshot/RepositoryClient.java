@@ -10,6 +10,7 @@ import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
@@ -139,6 +140,7 @@ public final class RepositoryClient {
 
     /** Blocks while a data node checks the checksums of all snapshot blobs, which can take hours. */
     public IntegrityResponse verifyIntegrity(String name) {
+        RequestScope.current().extendDeadline();
         return call(RepositoryServiceGrpc.getVerifyIntegrityMethod(), get(name), INTEGRITY_TIMEOUT);
     }
 

@@ -336,7 +336,7 @@ public final class Restores {
         return commands.state();
     }
 
-    /** A restore that renames waits in a worker, and may take longer than the deadline. */
+    /** A restore may take longer than the deadline. */
     private boolean awaitPrimaries(String index) {
         RequestScope.current().renewDeadline();
         return commands.await(state -> pending(state, index).findAny().isEmpty(), STALL);

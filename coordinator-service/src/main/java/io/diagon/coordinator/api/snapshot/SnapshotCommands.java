@@ -10,6 +10,7 @@ import io.diagon.coordinator.core.index.ResolvedIndex;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.repository.OwnerResponse;
 import io.diagon.protocol.snapshot.OperationResult;
@@ -136,6 +137,7 @@ public final class SnapshotCommands {
 
     /** Empty: the operation still runs after the timeout, or the master has forgotten its result. */
     public Optional<OperationResult> await(String id, Duration timeout) {
+        RequestScope.current().extendDeadline();
         commands.await(
                 state -> state.snapshots().getOperationsList().stream()
                         .noneMatch(operation -> operation.getId().equals(id)),

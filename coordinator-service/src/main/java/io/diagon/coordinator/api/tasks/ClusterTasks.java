@@ -17,6 +17,7 @@ import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.shard.ShardRecovery;
@@ -114,6 +115,7 @@ public final class ClusterTasks {
     }
 
     private static void pause() {
+        RequestScope.current().checkWait();
         try {
             Thread.sleep(POLL_INTERVAL);
         } catch (InterruptedException interrupted) {

@@ -78,7 +78,8 @@ final class NodeTasks {
             found.forEach((id, task) -> followed.computeIfPresent(
                     id, (_, _) -> shorten(task, MAX_FOLLOWED_BYTES).toBytes()));
         }
-        found.putAll(apply(command, registry.all().stream().filter(task -> !found.containsKey(task.id()))));
+        Stream<Task> own = Stream.concat(registry.all().stream(), otherRequests(command));
+        found.putAll(apply(command, own.filter(task -> !found.containsKey(task.id()))));
 
         // A task also runs while its worker is late, or its failure is not stored yet.
         followed.forEach((id, last) -> {
@@ -97,11 +98,11 @@ final class NodeTasks {
     }
 
     private Json runInWorker(TaskCommand command) {
-        return Json.object(apply(
-                command,
-                Stream.concat(
-                        command.changes() ? Stream.empty() : registry.otherRequests().stream(),
-                        registry.all().stream())));
+        return Json.object(apply(command, Stream.concat(otherRequests(command), registry.all().stream())));
+    }
+
+    private Stream<Task> otherRequests(TaskCommand command) {
+        return command.changes() ? Stream.empty() : registry.otherRequests().stream();
     }
 
     private static Map<String, Json> apply(TaskCommand command, Stream<Task> tasks) {

@@ -68,6 +68,9 @@ public final class TaskRunner {
         scope.beforeChange();
         Function<Task, RestResponse.JsonResponse> detached = task -> {
             scope.detach(task.cancellation()::cancel);
+            if (!(status instanceof Task.Throttled)) { // it only waits for shards
+                scope.extendDeadline();
+            }
             RestResponse.JsonResponse response = work.apply(task);
             if (!task.isCancelledByUser()) {
                 scope.checkCancelled();

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.core.admin;
 
+import com.google.common.collect.Multimaps;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.Uploads;
@@ -96,9 +97,9 @@ public record ClusterHealth(Status status, int nodes, int dataNodes, Counts coun
         List<ShardHealth> shards = new ArrayList<>();
         Status status = Status.GREEN;
         Counts counts = Counts.NONE;
-        List<ShardRouting> copies = ShardCopies.expected(state, index.getUuid());
+        var copies = Multimaps.index(ShardCopies.expected(state, index.getUuid()), ShardRouting::getShard);
         for (int number = 0; number < index.getNumberOfShards(); number++) {
-            ShardHealth shard = shard(state, index, copies, number);
+            ShardHealth shard = shard(state, index, copies.get(number), number);
             shards.add(shard);
             status = status.worse(shard.status);
             counts = counts.plus(shard.counts);
@@ -112,9 +113,6 @@ public record ClusterHealth(Status status, int nodes, int dataNodes, Counts coun
         boolean missing = upload.hasCheck();
         boolean isFailingOver = false;
         for (ShardRouting copy : copies) {
-            if (copy.getShard() != number) {
-                continue;
-            }
             int primary = copy.getPrimary() ? 1 : 0;
             Counts copyCounts =
                     switch (copy.getState()) {

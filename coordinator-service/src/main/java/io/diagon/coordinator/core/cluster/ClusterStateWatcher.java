@@ -4,6 +4,7 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.Uploads;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -143,7 +145,9 @@ public final class ClusterStateWatcher implements AutoCloseable {
                 if (remaining <= 0) {
                     return Optional.empty();
                 }
-                remaining = changed.awaitNanos(remaining);
+                RequestScope.current().checkWait();
+                long slice = Math.min(remaining, TimeUnit.SECONDS.toNanos(1));
+                remaining -= slice - changed.awaitNanos(slice);
                 state = current();
             }
             return Optional.of(state);

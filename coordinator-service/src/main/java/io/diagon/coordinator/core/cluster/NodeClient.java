@@ -68,6 +68,9 @@ public final class NodeClient {
         }
     }
 
+    /** The heap of a parsed response for each of its bytes. */
+    private static final int RESPONSE_FACTOR = 8;
+
     private static final MethodDescriptor<NodeQueryRequest, NodeResponse> QUERY =
             LargeMessages.inResponsesOf(ShardSearchServiceGrpc.getQueryMethod());
     private static final MethodDescriptor<NodeFetchRequest, NodeResponse> FETCH =
@@ -271,7 +274,12 @@ public final class NodeClient {
 
     private static <R> Outcome<R> outcome(NodeCall<R> call) {
         try {
-            return new Answered<>(call.response().get());
+            R response = call.response().get();
+            RequestScope scope = RequestScope.current();
+            if (scope.isInFront()) {
+                scope.spend((long) RESPONSE_FACTOR * ((Message) response).getSerializedSize());
+            }
+            return new Answered<>(response);
         } catch (ExecutionException failed) {
             return new Failed<>(NodeCall.failure(failed));
         } catch (InterruptedException interrupted) {

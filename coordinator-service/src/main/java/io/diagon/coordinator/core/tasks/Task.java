@@ -37,6 +37,7 @@ public final class Task {
     private final long startMillis;
     private final Cancellation cancellation = new Cancellation();
     private volatile int threads = 1;
+    private volatile boolean isCancellable = true;
     private volatile @Nullable WorkerTask request;
     private final CompletableFuture<Boolean> cancelledByUser = new CompletableFuture<>();
     private final Set<RequestMemory> memory = ConcurrentHashMap.newKeySet();
@@ -88,7 +89,12 @@ public final class Task {
 
     /** The recovery of a shard copy on a data node. Users can not cancel it. */
     public static Task recovery(String node, long number, String description, long startMillis) {
-        return new Task(node, number, RECOVERY, () -> description, json -> {}, null, null, startMillis);
+        return new Task(node, number, RECOVERY, () -> description, json -> {}, null, null, startMillis).notCancellable();
+    }
+
+    Task notCancellable() {
+        isCancellable = false;
+        return this;
     }
 
     /** The task stands for a whole request in a worker, and shows its CPU time and allocated bytes. */
@@ -223,7 +229,7 @@ public final class Task {
         }
         json.writeNumberProperty("start_time_in_millis", startMillis);
         json.writeNumberProperty("running_time_in_nanos", TimeUnit.MILLISECONDS.toNanos(elapsedMillis()));
-        json.writeBooleanProperty("cancellable", !action.equals(RECOVERY));
+        json.writeBooleanProperty("cancellable", isCancellable);
         json.writeBooleanProperty("cancelled", isCancelled());
         if (parent != null) {
             json.writeStringProperty("parent_task_id", parent.id());

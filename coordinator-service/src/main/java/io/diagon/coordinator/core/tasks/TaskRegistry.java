@@ -17,12 +17,14 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,12 +50,14 @@ public final class TaskRegistry {
     /** In a worker. A running task with the same number takes the place of its request. */
     private final Map<RequestScope, Task> forwarded = new ConcurrentHashMap<>();
 
+    private volatile Supplier<Stream<Task>> small = Stream::empty;
+
     private final Ledger ledger;
     private final FairShare background;
     private final FairShare threads;
 
     /**
-     * A request that the front passes to a worker.
+     * A request that has no task of its own.
      *
      * @param opaqueId its header {@code X-Opaque-Id}; null: none
      */
@@ -180,14 +184,14 @@ public final class TaskRegistry {
 
     /** The front lists a request while the work passes it to a worker. */
     public <T> T callInWorker(Request request, Runnable cancel, Function<Task, T> work) {
-        Task task = newTask(lastNumber.incrementAndGet(), request);
+        Task task = newTask(lastNumber.incrementAndGet(), request, System.currentTimeMillis());
         task.onCancelByUser(cancel);
         return call(add(task), work);
     }
 
     /** A worker lists a request under its number in the front, until the memory is closed. */
     public void registerForwarded(long number, Request request, WorkerTask scope, RequestMemory memory) {
-        Task task = newTask(number, request);
+        Task task = newTask(number, request, System.currentTimeMillis());
         task.setRequest(scope);
         scope.onCancel(task.cancellation()::cancel);
         scope.onCpu(nanos -> ledger.addCpu(memory.user(), nanos));
@@ -195,9 +199,20 @@ public final class TaskRegistry {
         memory.onClose(() -> forwarded.remove(scope));
     }
 
-    private Task newTask(long number, Request request) {
-        long now = System.currentTimeMillis();
-        return new Task(node, number, request.action, request.description, _ -> {}, request.opaqueId, null, now);
+    /** The front lists its small requests only when somebody asks. */
+    public void listSmallRequests(Supplier<Stream<Task>> requests) {
+        small = requests;
+    }
+
+    /** For {@link #listSmallRequests}. As in OpenSearch, users cannot cancel it. */
+    public Task newSmallTask(Request request, long startNanos) {
+        long elapsed = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - startNanos);
+        return newTask(lastNumber.incrementAndGet(), request, System.currentTimeMillis() - elapsed)
+                .notCancellable();
+    }
+
+    private Task newTask(long number, Request request, long start) {
+        return new Task(node, number, request.action, request.description, _ -> {}, request.opaqueId, null, start);
     }
 
     private void run(Task task, Consumer<Task> work) {
@@ -222,9 +237,9 @@ public final class TaskRegistry {
                 .toList();
     }
 
-    /** The requests in this worker that have no task of their own now. Only the front cancels them. */
+    /** The requests in this process that have no task of their own now. This process does not cancel them. */
     public List<Task> otherRequests() {
-        return forwarded.values().stream()
+        return Stream.concat(forwarded.values().stream(), small.get())
                 .filter(task -> !running.containsKey(task.number()))
                 .toList();
     }

@@ -16,8 +16,9 @@ public final class ClosestName {
 
     /** The closest name by edit distance; empty if it needs more than {@code max(1, name.length() / 3)} edits. */
     public static Optional<String> find(String name, Collection<String> known) {
+        int maxEdits = Math.max(1, name.length() / 3);
         return known.stream()
-                .filter(candidate -> distance(name, candidate) <= Math.max(1, name.length() / 3))
+                .filter(candidate -> name.length() - candidate.length() <= maxEdits && distance(name, candidate) <= maxEdits)
                 .min(Comparator.<String>comparingInt(candidate -> distance(name, candidate))
                         .thenComparing(Comparator.naturalOrder()));
     }

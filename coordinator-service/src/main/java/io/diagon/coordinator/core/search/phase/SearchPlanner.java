@@ -15,6 +15,7 @@ import io.diagon.coordinator.core.search.model.SearchRequest;
 import io.diagon.coordinator.core.search.model.SearchSlice;
 import io.diagon.dsl.Queries;
 import io.diagon.index.DocumentRouter;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.query.BoolQuery;
@@ -62,6 +63,11 @@ public final class SearchPlanner {
     private static final int MAX_INLINE_EXPORT_SHARDS = 8;
 
     private static final int MAX_SOURCE_FILTER_BYTES = 2000;
+
+    /** The heap of a search with its task, and of each shard with its attempts and its result. */
+    private static final int SEARCH_BYTES = 4 << 10;
+
+    private static final int SHARD_BYTES = 1 << 10;
 
     private final ReplicaSelector selector;
     private final Supplier<ClusterState> current;
@@ -155,8 +161,11 @@ public final class SearchPlanner {
     public SearchPlan plan(SearchRequest search, List<PlannedShard> shards, Collection<Variant> variants) {
         SearchRequest request = withSourceFilterOnShards(search);
         List<ShardSearchRequest> requests = new ArrayList<>(variants.size());
+        RequestScope scope = RequestScope.current();
+        scope.spend(SEARCH_BYTES + (long) SHARD_BYTES * shards.size());
         for (Variant variant : variants) {
             requests.add(shardRequest(request, shards, variant));
+            scope.spend(2L * requests.getLast().getSerializedSize()); // its encoding, and that in the call
         }
         return new SearchPlan(request, shards, requests, 0);
     }

@@ -1,0 +1,49 @@
+package io.diagon.coordinator.http;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.memory.FairShare;
+import io.diagon.settings.ClusterSettings;
+import java.time.Duration;
+import java.util.function.Supplier;
+
+/**
+ * The heap and the steps of all requests that run in the front. Each one takes its {@link Placement#entryBytes} first,
+ * so the budget also bounds their number. Thread-safe.
+ *
+ * @param movable for requests that start in the worker if there is no room
+ * @param fixed for requests that only the front can answer. They wait for room
+ */
+record FrontBudget(FairShare movable, FairShare fixed, Supplier<ClusterState> state) {
+    /** The bytes and the steps of one small request, together. */
+    static final long OF_REQUEST = 8 << 20;
+
+    static final long DEFAULT_LIMIT = Math.max(2 * OF_REQUEST, Runtime.getRuntime().maxMemory() / 8);
+
+    /** The heap of objects for each byte of their encoding. */
+    private static final int HEAP_FACTOR = 32;
+    /** The statistics of a shard copy, with its row in a table. */
+    private static final int COPY_BYTES = 16 << 10;
+
+    FrontBudget(long limit, Supplier<ClusterState> state) {
+        this(new FairShare(() -> limit), new FairShare(() -> limit), state);
+    }
+
+    Duration timeLimit() {
+        return ClusterSettings.REQUEST_TIMEOUT.in(state.get().settings());
+    }
+
+    /** Administration may copy the whole state, ask each shard, and apply its whole request to each index. */
+    long costOfAdministration(long requestBytes) {
+        ClusterState now = state.get();
+        long encoded = now.snapshots().getSerializedSize()
+                + now.objects()
+                        .all()
+                        .mapToLong(object -> object.value().getSerializedSize())
+                        .sum();
+        return HEAP_FACTOR * encoded
+                + now.allIndices().stream()
+                        .mapToLong(index -> HEAP_FACTOR * (index.getSerializedSize() + requestBytes)
+                                + (long) COPY_BYTES * now.shards(index.getUuid()).size())
+                        .sum();
+    }
+}
