@@ -66,8 +66,8 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
     private volatile @Nullable FrontScope scope;
 
     private volatile long lastRead = System.nanoTime();
-    /** Whether a request waits for the check of its credentials. Nothing is read meanwhile. */
-    private volatile boolean isLoggingIn;
+    /** The check of credentials that a request waits for. Nothing is read meanwhile. */
+    private volatile @Nullable CompletableFuture<RestSecurity.Login> loggingIn;
 
     /** Whether a login has failed, and none has succeeded. */
     private volatile boolean isRefused;
@@ -136,7 +136,7 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
     /** The next request waits until the client reads the earlier responses, which would otherwise fill the memory. */
     private boolean mayReceive() {
         Incoming current = incoming;
-        return !isLoggingIn
+        return loggingIn == null
                 && (current != null
                         ? !current.waitsForWorker()
                         : !isProcessing && context().channel().isWritable());
@@ -190,10 +190,10 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
             onRequest(request, login.resultNow());
             return;
         }
-        isLoggingIn = true;
+        loggingIn = login;
         var _ = login.thenAcceptAsync(
                 result -> {
-                    isLoggingIn = false;
+                    loggingIn = null;
                     if (context().channel().isActive()) {
                         lastRead = System.nanoTime();
                         onRequest(request, result);
@@ -427,7 +427,7 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
     }
 
     private boolean isBusy() {
-        return isProcessing || isLoggingIn || incoming != null;
+        return isProcessing || loggingIn != null || incoming != null;
     }
 
     @Nullable
@@ -484,6 +484,10 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
 
     @Override
     public void channelInactive(ChannelHandlerContext ctx) {
+        CompletableFuture<RestSecurity.Login> login = loggingIn;
+        if (login != null) {
+            login.cancel(false); // nothing counts the head any more, so nothing may hold it
+        }
         Incoming current = incoming;
         if (current != null && current.isStreamed()) {
             reject(current, CancelReason.DISCONNECT.toException());

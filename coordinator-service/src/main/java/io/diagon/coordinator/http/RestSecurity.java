@@ -22,7 +22,7 @@ public interface RestSecurity {
     /** Marks the requests of the console, which has a login form and wants no challenge. */
     String CONSOLE_HEADER = "x-diagon-console";
 
-    /** Must not block. The result never fails. */
+    /** Must not block. The result never fails. To cancel it releases the request. */
     CompletableFuture<Login> login(HttpRequest request, Channel channel);
 
     /** In a worker: the login that the front has checked. */

@@ -58,6 +58,7 @@ class HttpConnectionTest {
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final HttpConnections connections = connections();
     private final CountDownLatch abandoned = new CountDownLatch(1);
+    private final CompletableFuture<RestSecurity.Login> slowLogin = new CompletableFuture<>();
     private final StringBuilder received = new StringBuilder();
     private volatile boolean isHeapFull;
     private Channel server;
@@ -113,7 +114,7 @@ class HttpConnectionTest {
                         new Cors(true, "/https://.*\\.example/", 60, "GET", "", false),
                         Tracing.OFF,
                         null),
-                (request, _) -> request.uri().equals("/stranger")
+                (request, _) -> request.uri().equals("/guess") ? slowLogin : request.uri().equals("/stranger")
                         ? CompletableFuture.completedFuture(new Refused(Authenticator.unauthorized()))
                         : request.headers().contains("user")
                                 ? CompletableFuture.completedFuture(
@@ -231,6 +232,16 @@ class HttpConnectionTest {
 
         assertThat(statuses.subList(admitted, 20)).containsOnly("HTTP/1.1 429");
         assertThat(statuses.getLast()).isEqualTo("HTTP/1.1 100");
+    }
+
+    @Test
+    void aLoginEndsWithItsConnection() {
+        EmbeddedChannel channel = new EmbeddedChannel(new HttpServerCodec(), new HttpConnection(connections));
+        channel.writeInbound(Unpooled.copiedBuffer("GET /guess HTTP/1.1\r\n\r\n", StandardCharsets.US_ASCII));
+
+        channel.finishAndReleaseAll();
+
+        assertThat(slowLogin).isCancelled();
     }
 
     @Test

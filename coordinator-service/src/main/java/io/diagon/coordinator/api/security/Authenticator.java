@@ -51,7 +51,8 @@ import org.springframework.util.function.SingletonSupplier;
  */
 public final class Authenticator implements AutoCloseable {
     private static final String TOKEN_REALM = "token";
-    private static final int CACHED = 10_000;
+    /** A login counts a kilobyte, and the heap of its names and attributes. */
+    private static final int CACHED_BYTES = 10 << 20;
 
     private static final int MAX_BASIC_LENGTH = 1024;
     private static final Duration RECHECK = Duration.ofMinutes(5);
@@ -184,7 +185,8 @@ public final class Authenticator implements AutoCloseable {
                     SingletonSupplier.of(() -> new LdapLogins(domains.get()))::obtain,
                     SingletonSupplier.of(() -> domains.get().certificates().map(CertificateNames::new))::obtain,
                     Caffeine.newBuilder()
-                            .maximumSize(CACHED)
+                            .maximumWeight(CACHED_BYTES)
+                            .<Object, Login>weigher((_, login) -> 1024 + 4 * login.user.origin().getSerializedSize())
                             .executor(Runnable::run)
                             .build());
             logins = known;

@@ -69,13 +69,14 @@ public final class Passwords implements AutoCloseable {
 
     public Passwords(LongSupplier nanoClock) {
         this.nanoClock = nanoClock;
-        guesses = expiringCache(nanoClock);
-        failures = expiringCache(nanoClock);
+        guesses = expiringCache(nanoClock, CACHED / 5); // each takes up to 3 KB
+        failures = expiringCache(nanoClock, CACHED);
     }
 
-    private static <V> Cache<String, V> expiringCache(LongSupplier nanoClock) {
+    private static <V> Cache<String, V> expiringCache(LongSupplier nanoClock, int size) {
         return Caffeine.newBuilder()
-                .maximumSize(CACHED)
+                .maximumSize(size)
+                .executor(Runnable::run)
                 .ticker(nanoClock::getAsLong)
                 .expireAfterWrite(WINDOW)
                 .build();
@@ -111,7 +112,7 @@ public final class Passwords implements AutoCloseable {
      * @param hash null if there is no such user
      */
     public CompletableFuture<Boolean> check(String address, String user, String password, @Nullable String hash) {
-        String client = address + ' ' + user;
+        String client = clientKey(address, user);
         String key = sha256(salt + hash + user + ':' + password);
         CompletableFuture<Boolean> result = results.getIfPresent(key);
         if (result != null
@@ -141,6 +142,11 @@ public final class Passwords implements AutoCloseable {
         }
     }
 
+    /** A stranger chooses the name, so a long one is not kept. */
+    private static String clientKey(String address, String user) {
+        return address + ' ' + (user.length() > MAX_BYTES ? sha256(user) : user);
+    }
+
     private Guesses guessesOf(String client) {
         return guesses.get(client, _ -> new Guesses(nanoClock.getAsLong()));
     }
@@ -163,7 +169,7 @@ public final class Passwords implements AutoCloseable {
      */
     <T> CompletableFuture<T> checkElsewhere(
             String address, String user, String password, Function<String, CompletableFuture<T>> check) {
-        Guesses tried = guessesOf("directory:" + address + ' ' + LdapLogins.fold(user));
+        Guesses tried = guessesOf(clientKey("directory:" + address, LdapLogins.fold(user)));
         String key = sha256(salt + user + ':' + password);
         return awaitTurn(tried, key).thenCompose(_ -> check.apply(key)).whenComplete((_, failure) -> {
             if (failure == null || NodeCall.failure(failure).code() == ErrorCode.LOGIN_UNAVAILABLE) {

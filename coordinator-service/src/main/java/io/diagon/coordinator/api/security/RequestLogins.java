@@ -167,8 +167,8 @@ public final class RequestLogins implements RestSecurity {
         String tenant = tenantOf(request);
 
         String remoteUser = request.headers().get(RemoteClusters.USER_HEADER);
-        var _ = authenticate
-                .get()
+        CompletableFuture<Identity> checked = authenticate.get().copy();
+        var _ = checked
                 .thenCompose(user -> needsPrivateTenant(user, tenant)
                         ? CompletableFuture.runAsync(
                                         () -> store.claimPrivateTenant(user.name(), user.principal()),
@@ -182,6 +182,9 @@ public final class RequestLogins implements RestSecurity {
                         login.complete(accept(user, tenant, request.headers().get(Senders.HEADER), logged, peer));
                         return;
                     }
+                    if (login.isCancelled()) {
+                        return;
+                    }
                     SearchException refusal = refusal(failure);
                     audit.failedLogin(logged, claimedName.get(), refusal.code().status());
                     var _ = channel.eventLoop()
@@ -190,6 +193,9 @@ public final class RequestLogins implements RestSecurity {
                                     refuseAt - System.nanoTime(),
                                     TimeUnit.NANOSECONDS);
                 });
+        if (!login.isDone()) {
+            var _ = login.whenComplete((_, _) -> checked.cancel(false));
+        }
         return login;
     }
 
