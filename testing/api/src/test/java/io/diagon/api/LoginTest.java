@@ -16,15 +16,20 @@ import com.nimbusds.jwt.JWTClaimsSet;
 import com.nimbusds.jwt.PlainJWT;
 import com.nimbusds.jwt.SignedJWT;
 import com.sun.net.httpserver.HttpServer;
+import io.diagon.coordinator.api.security.Passwords;
 import io.diagon.coordinator.core.access.resources.Resource.AuditFilter;
 import io.diagon.coordinator.core.access.resources.ResourceKind;
 import io.diagon.testing.Poll;
 import io.diagon.testing.Repository;
 import io.diagon.testing.RestClient;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Instant;
 import java.util.Base64;
@@ -37,6 +42,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.security.crypto.bcrypt.BCrypt;
 import tools.jackson.databind.JsonNode;
 
 /** Passwords, API tokens and JSON Web Tokens; the API that manages them; and the audit log. */
@@ -63,6 +69,23 @@ class LoginTest extends SecureClusterTest {
         assertThat(ADMIN.status("PUT", API + "audit/config", "{\"audit\": 3}")).isEqualTo(400);
         assertThat(ADMIN.status("PATCH", API + "roles", "[{\"op\": \"add\", \"path\": \"/new\", \"value\": null}]"))
                 .isEqualTo(400);
+    }
+
+    @Test
+    void aFloodOfWrongPasswordsSparesAConnectionThatHasLoggedIn() throws IOException {
+        String request = "HEAD / HTTP/1.1\r\nX-Forwarded-For: 10.9.9.9\r\nAuthorization: %s\r\n\r\n"
+                .formatted(ADMIN.headers().getLast());
+        try (Socket socket = LOGIN.tls().getSocketFactory().createSocket("127.0.0.1", addresses.ports().getFirst())) {
+            var lines = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
+            String hash = BCrypt.hashpw(PASSWORD, BCrypt.gensalt(4));
+            for (int round = 0; round < 2; round++) {
+                socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+                assertThat(lines.lines().takeWhile(line -> !line.isEmpty()).toList()).startsWith("HTTP/1.1 200 OK");
+                for (int i = 0; i < 30; i++) {
+                    var _ = cluster.coordinator().getBean(Passwords.class).check("10.9.9.9", "admin", "a" + i, hash);
+                }
+            }
+        }
     }
 
     @Test

@@ -54,7 +54,7 @@ public final class Authenticator implements AutoCloseable {
     /** A login counts a kilobyte, and the heap of its names and attributes. */
     private static final int CACHED_BYTES = 10 << 20;
 
-    private static final int MAX_BASIC_LENGTH = 1024;
+    static final int MAX_BASIC_LENGTH = 1024;
     private static final Duration RECHECK = Duration.ofMinutes(5);
     private static final Duration NODE_SIGNATURE_LIFETIME = Duration.ofMinutes(1);
     private static final Identity COORDINATOR = Identity.of(

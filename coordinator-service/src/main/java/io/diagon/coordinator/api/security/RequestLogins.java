@@ -27,6 +27,8 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.ipfilter.IpFilterRuleType;
 import io.netty.handler.ipfilter.IpSubnetFilterRule;
 import io.netty.handler.ssl.SslHandler;
+import io.netty.util.Attribute;
+import io.netty.util.AttributeKey;
 import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -58,6 +60,10 @@ public final class RequestLogins implements RestSecurity {
 
     /** Dashboards begins a SAML login with this request. Other clients wait for the basic challenge. */
     private static final Predicate<String> BEGINS_SAML = securityUri("authinfo");
+
+    private record Credentials(String header, String address) {}
+
+    private static final AttributeKey<@Nullable Credentials> LAST_LOGIN = AttributeKey.valueOf("last login");
 
     private final Authenticator authenticator;
     private final SamlLogins saml;
@@ -110,7 +116,7 @@ public final class RequestLogins implements RestSecurity {
                     request,
                     channel,
                     peer,
-                    () -> authenticator.authenticate(header, peer.address(), request.uri()),
+                    () -> authenticate(header, peer.address(), request.uri(), channel.attr(LAST_LOGIN)),
                     () -> Authenticator.claimedName(header));
         }
         return peer.certificates().stream()
@@ -123,6 +129,22 @@ public final class RequestLogins implements RestSecurity {
                         () -> authenticator.authenticate(certificate, peer.address()),
                         () -> certificate.getSubjectX500Principal().getName()))
                 .orElseGet(() -> challenge(request, peer));
+    }
+
+    /**
+     * A connection that repeats its last accepted password does not guess. So it does not take turns with the guesses
+     * from its address. Any other password ends this, because the clients of a proxy share connections.
+     */
+    private CompletableFuture<Identity> authenticate(
+            String header, String address, String uri, Attribute<@Nullable Credentials> last) {
+        Credentials given = new Credentials(header, address);
+        boolean isRepeated = given.equals(last.getAndSet(null));
+        return authenticator
+                .authenticate(header, isRepeated ? address + " again" : address, uri)
+                .thenApply(user -> {
+                    last.set(header.length() <= Authenticator.MAX_BASIC_LENGTH ? given : null);
+                    return user;
+                });
     }
 
     @Override
