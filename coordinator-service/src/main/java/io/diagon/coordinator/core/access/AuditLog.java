@@ -5,6 +5,7 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.resources.Resource;
 import io.diagon.coordinator.core.access.resources.ResourceKind;
 import io.diagon.coordinator.core.access.resources.SecuritySnapshot;
+import io.diagon.memory.FairShare;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.charset.StandardCharsets;
@@ -16,10 +17,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
-import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.ThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
@@ -30,7 +29,10 @@ import java.util.regex.Pattern;
  * counted: requests never wait for the log. Only the {@link ComplianceLog} differs in all this. Thread-safe.
  */
 public final class AuditLog implements AutoCloseable {
-    private static final int QUEUE = 10_000;
+    private static final long QUEUE_BYTES = 16 << 20;
+    /** An event without its texts. */
+    private static final int EVENT_BYTES = 1 << 10;
+
     private static final int MAX_TEXT = 512;
     /** Finds the names of secret settings, and URLs with a login or with parameters. */
     private static final Pattern SECRET = Pattern.compile("(?i)password|secret|key|token|credential|header|://.*[@?]");
@@ -64,7 +66,12 @@ public final class AuditLog implements AutoCloseable {
     private final String node;
     private final Consumer<String> lines;
     private final Map<Category, Counter> counters = new EnumMap<>(Category.class);
-    private final ExecutorService writer;
+    private final ExecutorService writer = Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().name("audit-log").daemon().factory());
+    /** By address, so a flood drops only its own events. */
+    private final FairShare queued = new FairShare(() -> QUEUE_BYTES);
+
+    private final Counter dropped;
     private boolean hasLoggedConfiguration;
 
     public AuditLog(
@@ -87,17 +94,9 @@ public final class AuditLog implements AutoCloseable {
                             .tag("category", category.name().toLowerCase(Locale.ROOT))
                             .register(meters));
         }
-        Counter dropped = Counter.builder("diagon.audit.dropped")
+        dropped = Counter.builder("diagon.audit.dropped")
                 .description("events that the audit log could not write in time")
                 .register(meters);
-        writer = new ThreadPoolExecutor(
-                1,
-                1,
-                0,
-                TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(QUEUE),
-                Thread.ofPlatform().name("audit-log").daemon().factory(),
-                (_, _) -> dropped.increment());
     }
 
     /** Logs the user name that the client sent, which need not exist, with the HTTP status. */
@@ -162,7 +161,25 @@ public final class AuditLog implements AutoCloseable {
         // What was done is never cut off.
         event.put("audit_rest_request_path", category == Category.GRANTED_PRIVILEGES ? path : shortened(path));
         event.put("audit_rest_response_status", status);
-        writer.execute(() -> lines.accept(ResourceKind.JSON.writeValueAsString(event)));
+        long bytes = EVENT_BYTES + event.values().stream().mapToLong(AuditLog::heapBytes).sum();
+        String address = request.address;
+        if (writer.isShutdown() || !queued.tryAcquireOrAlone(address, bytes)) {
+            dropped.increment();
+            return;
+        }
+        writer.execute(() -> {
+            try {
+                lines.accept(ResourceKind.JSON.writeValueAsString(event));
+            } finally {
+                queued.release(address, bytes);
+            }
+        });
+    }
+
+    private static long heapBytes(Object value) {
+        return value instanceof List<?> list
+                ? list.stream().mapToLong(AuditLog::heapBytes).sum()
+                : value.toString().length();
     }
 
     /** Writes an event of the compliance log of a worker. Blocks. */
