@@ -1,6 +1,11 @@
 package io.diagon.coordinator.http;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
@@ -22,12 +27,24 @@ class MetricsPortConfiguration {
     @Bean
     WebServerFactoryCustomizer<NettyReactiveWebServerFactory> metricsServer() {
         RequestHeads heads = new RequestHeads(RequestHeads.DEFAULT_LIMIT);
+        UnsentResponses unsent = new UnsentResponses(UnsentResponses.DEFAULT_LIMIT);
         return factory -> factory.addServerCustomizers(server -> server.maxKeepAliveRequests(1)
                 .idleTimeout(Duration.ofSeconds(10))
                 .doOnChannelInit((_, channel, _) -> {
                     heads.count(channel);
+                    channel.pipeline().addFirst(countingIn(unsent));
                     admit(channel);
                 }));
+    }
+
+    private static ChannelHandler countingIn(UnsentResponses unsent) {
+        return new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
+                long bytes = message instanceof ByteBuf part ? part.readableBytes() : 0;
+                unsent.add(ctx.write(message, promise.unvoid()), bytes);
+            }
+        };
     }
 
     /** Closes the oldest connection instead of the new one, which may be a probe. */

@@ -26,11 +26,12 @@ final class PrometheusEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.get("/_prometheus/metrics", Action.PROMETHEUS, request -> RestResponse.text(text()));
+        routes.get("/_prometheus/metrics", Action.PROMETHEUS, request -> RestResponse.text(new String(text(), StandardCharsets.UTF_8)));
     }
 
+    /** All clients without a login share one array. */
     @ReadOperation(produces = Exposition.CONTENT_TYPE)
-    public String text() {
-        return new String(exposition.text(), StandardCharsets.UTF_8);
+    public byte[] text() {
+        return exposition.text();
     }
 }
