@@ -4,6 +4,7 @@ import static io.diagon.error.SearchException.invalid;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.RequestScope;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -36,11 +37,12 @@ public final class DateFormat {
      */
     private static final Locale ROOT = Locale.of("", "GB");
 
-    /** Bounds the depth of optional sections, which the JDK parses recursively, and the size of the cache. */
+    /** Bounds the depth of optional sections, which the JDK parses recursively. */
     private static final int MAX_LENGTH = 1000;
 
     private static final int MAX_LOCALE_LENGTH = 100;
-    private static final int MAX_CACHED = 256;
+    /** Of the patterns in the cache. Three characters can be a formatter, which takes a kilobyte. */
+    private static final int MAX_CACHED_LENGTH = 16 << 10;
 
     private record Key(String patterns, String locale) {}
 
@@ -74,8 +76,10 @@ public final class DateFormat {
         Key key = new Key(patterns.isEmpty() ? DEFAULT : patterns, locale);
         DateFormat format = CACHE.get(key);
         if (format == null) {
+            RequestScope.current().spend((long) key.patterns.length() << 10);
             format = new DateFormat(key.patterns, locale.isEmpty() ? Locale.ROOT : locale(locale));
-            if (CACHE.size() >= MAX_CACHED) {
+            int cached = CACHE.keySet().stream().mapToInt(each -> each.patterns.length() + 16).sum();
+            if (cached >= MAX_CACHED_LENGTH) {
                 CACHE.clear();
             }
             CACHE.put(key, format);
