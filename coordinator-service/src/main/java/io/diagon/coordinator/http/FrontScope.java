@@ -155,6 +155,9 @@ final class FrontScope extends RequestScope {
             }
         } else if (Thread.currentThread().isVirtual() && spent.addAndGet(steps) > FrontBudget.OF_REQUEST) {
             spent.set(0);
+            if (state.get() == State.STAYS) {
+                checkWait();
+            }
             Thread.yield(); // nothing preempts a virtual thread, and all requests share one carrier for each core
         }
     }

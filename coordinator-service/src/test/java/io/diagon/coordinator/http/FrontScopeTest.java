@@ -119,11 +119,10 @@ class FrontScopeTest {
     void aWaitForTheClusterStateEndsAtTheDeadlineUnlessThatIsExtended() {
         FrontScope late = scopeOf("user", 11);
         try (var watcher = new ClusterStateWatcher((_, _) -> Optional.empty(), Duration.ZERO, false)) {
-            Runnable waits = () -> assertThat(watcher.await(_ -> false, Duration.ofMillis(1))).isFalse();
-
-            assertThatThrownBy(() -> late.run(waits)).hasMessageContaining("time limit");
+            assertThatThrownBy(() -> late.run(() -> watcher.await(_ -> false, Duration.ofMinutes(1))))
+                    .hasMessageContaining("time limit");
             late.extendDeadline();
-            late.run(waits);
+            late.checkWait();
         }
     }
 

@@ -142,6 +142,7 @@ class LoginTest extends SecureClusterTest {
     void plainTextPortsHaveOnlyProbesAndMetrics() throws Exception {
         RestClient metrics =
                 new RestClient("http://127.0.0.1:" + addresses.ports().get(6));
+        assertThat(metrics.text("GET", "/actuator/opensearch", "")).contains("opensearch_cluster_status");
         assertThat(metrics.text("GET", "/actuator/prometheus", ""))
                 .contains("diagon_certificate_expiry_timestamp_seconds");
         assertThat(metrics.send("GET", "/_search", "").status()).isEqualTo(404);

@@ -17,6 +17,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -137,20 +138,26 @@ public final class ClusterStateWatcher implements AutoCloseable {
      * it.
      */
     public Optional<ClusterState> awaitState(Predicate<ClusterState> condition, Duration limit) {
-        long remaining = limit.toNanos();
+        long start = System.nanoTime();
+        ClusterState state = awaitOther(null, 0);
+        while (!condition.test(state)) { // without the lock, because a user chooses how long this takes
+            long remaining = limit.toNanos() - (System.nanoTime() - start);
+            if (remaining <= 0) {
+                return Optional.empty();
+            }
+            RequestScope.current().checkWait();
+            state = awaitOther(state, Math.min(remaining, TimeUnit.SECONDS.toNanos(1)));
+        }
+        return Optional.of(state);
+    }
+
+    /** Returns the current state, which the listeners have got. */
+    @SuppressWarnings("ReferenceEquality") // a state is an immutable object
+    private ClusterState awaitOther(@Nullable ClusterState tested, long nanos) {
         lock.lock();
         try {
-            ClusterState state = current();
-            while (!condition.test(state)) {
-                if (remaining <= 0) {
-                    return Optional.empty();
-                }
-                RequestScope.current().checkWait();
-                long slice = Math.min(remaining, TimeUnit.SECONDS.toNanos(1));
-                remaining -= slice - changed.awaitNanos(slice);
-                state = current();
-            }
-            return Optional.of(state);
+            var _ = current == tested && changed.await(nanos, TimeUnit.NANOSECONDS);
+            return current;
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new SearchException(
