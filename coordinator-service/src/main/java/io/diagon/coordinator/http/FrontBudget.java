@@ -17,7 +17,8 @@ record FrontBudget(FairShare movable, FairShare fixed, Supplier<ClusterState> st
     /** The bytes and the steps of one small request, together. */
     static final long OF_REQUEST = 8 << 20;
 
-    static final long DEFAULT_LIMIT = Math.max(2 * OF_REQUEST, Runtime.getRuntime().maxMemory() / 8);
+    static final long DEFAULT_LIMIT =
+            Math.max(2 * OF_REQUEST, Runtime.getRuntime().maxMemory() / 8);
 
     /** The heap of objects for each byte of their encoding. */
     private static final int HEAP_FACTOR = 32;
@@ -43,7 +44,8 @@ record FrontBudget(FairShare movable, FairShare fixed, Supplier<ClusterState> st
         return HEAP_FACTOR * encoded
                 + now.allIndices().stream()
                         .mapToLong(index -> HEAP_FACTOR * (index.getSerializedSize() + requestBytes)
-                                + (long) COPY_BYTES * now.shards(index.getUuid()).size())
+                                + (long) COPY_BYTES
+                                        * now.shards(index.getUuid()).size())
                         .sum();
     }
 }

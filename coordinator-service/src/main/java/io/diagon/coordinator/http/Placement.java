@@ -69,8 +69,13 @@ enum Placement {
             "cluster:admin/*/get",
             "cluster:admin/*/delete");
     /** These take texts, patterns, queries and templates, and only their names are administrative. */
-    private static final Set<Action> OPEN_ENDED =
-            EnumSet.of(Action.ANALYZE, Action.VALIDATE_QUERY, Action.GET_FIELD_MAPPING, Action.REMOTE_INFO, Action.SIMULATE_TEMPLATE, Action.SIMULATE_INDEX);
+    private static final Set<Action> OPEN_ENDED = EnumSet.of(
+            Action.ANALYZE,
+            Action.VALIDATE_QUERY,
+            Action.GET_FIELD_MAPPING,
+            Action.REMOTE_INFO,
+            Action.SIMULATE_TEMPLATE,
+            Action.SIMULATE_INDEX);
 
     private final int maxBytes;
     private final int entryBytes;

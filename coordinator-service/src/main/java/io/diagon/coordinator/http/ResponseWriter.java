@@ -98,7 +98,10 @@ final class ResponseWriter {
             }
         };
         try {
-            json(response, Maps.filterKeys(parameters, name -> !name.equals(GlobalParameters.FILTER_PATH.name())), counter);
+            json(
+                    response,
+                    Maps.filterKeys(parameters, name -> !name.equals(GlobalParameters.FILTER_PATH.name())),
+                    counter);
         } catch (IOException | RuntimeException | StackOverflowError _) {
             // Writing the response reports any other failure.
         }

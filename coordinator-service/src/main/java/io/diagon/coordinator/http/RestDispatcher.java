@@ -437,7 +437,8 @@ final class RestDispatcher {
 
         /** @param mayBeLong whether the response has exceeded one chunk, or a filter hides its length */
         private void respond(RestResponse response, boolean mayBeLong) {
-            if (move != null && scope instanceof FrontScope front
+            if (move != null
+                    && scope instanceof FrontScope front
                     && (front.moves() || (mayBeLong && isTooLong(response)))) {
                 moveToWorker(front);
                 return;

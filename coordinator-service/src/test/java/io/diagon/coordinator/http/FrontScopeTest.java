@@ -91,7 +91,8 @@ class FrontScopeTest {
 
     @Test
     void aFloodOfOneUserLeavesRoomForOthers() {
-        assertThat(Stream.generate(() -> scopeOf("greedy", 0).tryEnter(Placement.SMALL)).limit(410))
+        assertThat(Stream.generate(() -> scopeOf("greedy", 0).tryEnter(Placement.SMALL))
+                        .limit(410))
                 .endsWith(true, false);
         assertThat(scopeOf("other", 0).tryEnter(Placement.SMALL)).isTrue();
     }
@@ -128,7 +129,9 @@ class FrontScopeTest {
 
     private FrontScope scopeOf(String user, int minutesAgo) {
         return new FrontScope(
-                System.nanoTime() - Duration.ofMinutes(minutesAgo).toNanos(), requests.breaker().open(user), budget);
+                System.nanoTime() - Duration.ofMinutes(minutesAgo).toNanos(),
+                requests.breaker().open(user),
+                budget);
     }
 
     private static void parse(String body) {

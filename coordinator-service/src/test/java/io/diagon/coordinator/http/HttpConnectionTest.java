@@ -114,12 +114,14 @@ class HttpConnectionTest {
                         new Cors(true, "/https://.*\\.example/", 60, "GET", "", false),
                         Tracing.OFF,
                         null),
-                (request, _) -> request.uri().equals("/guess") ? slowLogin : request.uri().equals("/stranger")
-                        ? CompletableFuture.completedFuture(new Refused(Authenticator.unauthorized()))
-                        : request.headers().contains("user")
-                                ? CompletableFuture.completedFuture(
-                                        new OpenAccess.InGroup(request.headers().get("user")))
-                                : RestSecurity.Login.UNRESTRICTED,
+                (request, _) -> request.uri().equals("/guess")
+                        ? slowLogin
+                        : request.uri().equals("/stranger")
+                                ? CompletableFuture.completedFuture(new Refused(Authenticator.unauthorized()))
+                                : request.headers().contains("user")
+                                        ? CompletableFuture.completedFuture(new OpenAccess.InGroup(
+                                                request.headers().get("user")))
+                                        : RestSecurity.Login.UNRESTRICTED,
                 new Ledger(),
                 new RequestBodies(
                         MAX_BYTES, new FairShare(() -> 10 * MAX_BYTES), new RequestBreaker(() -> MEMORY_BYTES)),

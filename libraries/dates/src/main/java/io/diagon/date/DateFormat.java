@@ -78,7 +78,9 @@ public final class DateFormat {
         if (format == null) {
             RequestScope.current().spend((long) key.patterns.length() << 10);
             format = new DateFormat(key.patterns, locale.isEmpty() ? Locale.ROOT : locale(locale));
-            int cached = CACHE.keySet().stream().mapToInt(each -> each.patterns.length() + 16).sum();
+            int cached = CACHE.keySet().stream()
+                    .mapToInt(each -> each.patterns.length() + 16)
+                    .sum();
             if (cached >= MAX_CACHED_LENGTH) {
                 CACHE.clear();
             }

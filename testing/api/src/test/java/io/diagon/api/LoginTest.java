@@ -75,12 +75,15 @@ class LoginTest extends SecureClusterTest {
     void aFloodOfWrongPasswordsSparesAConnectionThatHasLoggedIn() throws IOException {
         String request = "HEAD / HTTP/1.1\r\nX-Forwarded-For: 10.9.9.9\r\nAuthorization: %s\r\n\r\n"
                 .formatted(ADMIN.headers().getLast());
-        try (Socket socket = LOGIN.tls().getSocketFactory().createSocket("127.0.0.1", addresses.ports().getFirst())) {
+        try (Socket socket = LOGIN.tls()
+                .getSocketFactory()
+                .createSocket("127.0.0.1", addresses.ports().getFirst())) {
             var lines = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
             String hash = BCrypt.hashpw(PASSWORD, BCrypt.gensalt(4));
             for (int round = 0; round < 2; round++) {
                 socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
-                assertThat(lines.lines().takeWhile(line -> !line.isEmpty()).toList()).startsWith("HTTP/1.1 200 OK");
+                assertThat(lines.lines().takeWhile(line -> !line.isEmpty()).toList())
+                        .startsWith("HTTP/1.1 200 OK");
                 for (int i = 0; i < 30; i++) {
                     var _ = cluster.coordinator().getBean(Passwords.class).check("10.9.9.9", "admin", "a" + i, hash);
                 }

@@ -49,17 +49,19 @@ class WorkerRequestsTest extends SecureClusterTest {
     void aSmallSearchWithAHugeResponseMoves() {
         String search = """
             {"size": 0, "aggs": {"a": {"aggs": {"%s": {"sum": {"field": "n"}}},
-              "histogram": {"field": "n", "interval": 1, "extended_bounds": {"min": 1, "max": 1000}}}}}"""
-                .formatted("n".repeat(5000));
+              "histogram": {"field": "n", "interval": 1, "extended_bounds": {"min": 1, "max": 1000}}}}}
+            """.formatted("n".repeat(5000));
 
         assertThat(inWorker("plain", "POST", "/pages/_search", search).at("/aggregations/a/buckets"))
                 .hasSize(1000);
-        assertThat(inWorker("filtered", "POST", "/pages/_search?filter_path=took", search)).hasSize(1);
+        assertThat(inWorker("filtered", "POST", "/pages/_search?filter_path=took", search))
+                .hasSize(1);
     }
 
     @Test
     void manySearchesOfOneRequestMove() {
-        assertThat(inWorker("many", "POST", "/none*/_msearch", "{}\n{}\n".repeat(2000)).get("responses"))
+        assertThat(inWorker("many", "POST", "/none*/_msearch", "{}\n{}\n".repeat(2000))
+                        .get("responses"))
                 .hasSize(2000);
     }
 

@@ -26,7 +26,10 @@ final class PrometheusEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.get("/_prometheus/metrics", Action.PROMETHEUS, request -> RestResponse.text(new String(text(), StandardCharsets.UTF_8)));
+        routes.get(
+                "/_prometheus/metrics",
+                Action.PROMETHEUS,
+                request -> RestResponse.text(new String(text(), StandardCharsets.UTF_8)));
     }
 
     /** All clients without a login share one array. */

@@ -190,8 +190,7 @@ public final class RequestLogins implements RestSecurity {
 
         String remoteUser = request.headers().get(RemoteClusters.USER_HEADER);
         CompletableFuture<Identity> checked = authenticate.get().copy();
-        var _ = checked
-                .thenCompose(user -> needsPrivateTenant(user, tenant)
+        var _ = checked.thenCompose(user -> needsPrivateTenant(user, tenant)
                         ? CompletableFuture.runAsync(
                                         () -> store.claimPrivateTenant(user.name(), user.principal()),
                                         Thread::startVirtualThread)

@@ -161,7 +161,8 @@ public final class AuditLog implements AutoCloseable {
         // What was done is never cut off.
         event.put("audit_rest_request_path", category == Category.GRANTED_PRIVILEGES ? path : shortened(path));
         event.put("audit_rest_response_status", status);
-        long bytes = EVENT_BYTES + event.values().stream().mapToLong(AuditLog::heapBytes).sum();
+        long bytes = EVENT_BYTES
+                + event.values().stream().mapToLong(AuditLog::heapBytes).sum();
         String address = request.address;
         if (writer.isShutdown() || !queued.tryAcquireOrAlone(address, bytes)) {
             dropped.increment();

@@ -89,7 +89,8 @@ public final class Task {
 
     /** The recovery of a shard copy on a data node. Users can not cancel it. */
     public static Task recovery(String node, long number, String description, long startMillis) {
-        return new Task(node, number, RECOVERY, () -> description, json -> {}, null, null, startMillis).notCancellable();
+        return new Task(node, number, RECOVERY, () -> description, json -> {}, null, null, startMillis)
+                .notCancellable();
     }
 
     Task notCancellable() {

@@ -18,7 +18,8 @@ public final class ClosestName {
     public static Optional<String> find(String name, Collection<String> known) {
         int maxEdits = Math.max(1, name.length() / 3);
         return known.stream()
-                .filter(candidate -> name.length() - candidate.length() <= maxEdits && distance(name, candidate) <= maxEdits)
+                .filter(candidate ->
+                        name.length() - candidate.length() <= maxEdits && distance(name, candidate) <= maxEdits)
                 .min(Comparator.<String>comparingInt(candidate -> distance(name, candidate))
                         .thenComparing(Comparator.naturalOrder()));
     }
