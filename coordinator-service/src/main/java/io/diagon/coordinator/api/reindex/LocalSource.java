@@ -119,7 +119,7 @@ record LocalSource(
 
     /** Its time starts now. */
     private SearchRequest request(SearchBody body, RequestMemory memory) {
-        return search.part(body).withCaller(Caller.ofTask(search.access(), memory));
+        return search.part(body).withCaller(Caller.ofTask(search.access().renewed(), memory));
     }
 
     private final class LocalPages implements Pages {

@@ -318,6 +318,20 @@ public final class Authenticator implements AutoCloseable {
         });
     }
 
+    /** The same user with the current roles. Fails if the account or the token is gone. */
+    Identity renewed(Identity user) {
+        if (!user.realm().equals(Identity.INTERNAL)) {
+            return forwarded(user.origin());
+        }
+        Logins current = logins();
+        Resource.User account = current.resources.all(ResourceKind.USERS).get(user.name());
+        if (account == null) {
+            throw unauthorized();
+        }
+        return current.get(
+                "user " + user.name(), () -> internalUser(user.name(), account, List.of(), current.resources));
+    }
+
     private Identity byApiToken(Logins current, String id) {
         Resource.ApiToken token = current.resources.all(ResourceKind.API_TOKENS).get(id);
         if (token == null || token.expiresAt() <= clock.getAsLong()) {

@@ -225,6 +225,9 @@ public final class RequestLogins implements RestSecurity {
             String sender = Senders.keyOf(user, store.current().all(ResourceKind.ROLES), group, state.get());
             return new Accepted(user, sender, tenant, logged, peer);
         } catch (SearchException refusal) {
+            if (refusal.code() == ErrorCode.FORBIDDEN) {
+                audit.refused(logged, user, Action.UPDATE_WORKLOAD_GROUP, Senders.HEADER + ' ' + group);
+            }
             return new Refused(refusal, BASIC_CHALLENGE);
         }
     }
@@ -313,6 +316,9 @@ public final class RequestLogins implements RestSecurity {
 
         private final Set<String> matched = new ConcurrentSkipListSet<>();
 
+        /** A later refusal, such as that of a background task, gets an event of its own. */
+        private volatile boolean isAnswered;
+
         Accepted(Identity user, String sender, String tenant, AuditLog.Request request, Peer peer) {
             this.sender = sender;
             this.peer = peer;
@@ -326,11 +332,12 @@ public final class RequestLogins implements RestSecurity {
             action = ofRoute;
             return Access.toRoute(
                     user,
+                    authenticator::renewed,
                     tenant,
                     ofRoute,
                     denial -> {
-                        if (denials.size() < MAX_LOGGED_DENIALS) {
-                            denials.add(denial);
+                        if (denials.size() < MAX_LOGGED_DENIALS && denials.add(denial) && isAnswered) {
+                            audit.refused(request, user, ofRoute, denial);
                         }
                     },
                     matched::add,
@@ -357,12 +364,14 @@ public final class RequestLogins implements RestSecurity {
 
         @Override
         public void reportTo(ResponsePart.Builder head) {
+            isAnswered = head.getStatus() != 0;
             head.addAllDenials(Iterables.transform(denials, AuditLog::shortened))
                     .addAllTargets(matched);
         }
 
         @Override
         public void answered(int status) {
+            isAnswered = true;
             if (action != null) {
                 audit.answered(request, user, action, List.copyOf(matched), denials, status);
             }

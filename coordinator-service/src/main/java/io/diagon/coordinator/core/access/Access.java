@@ -1,5 +1,6 @@
 package io.diagon.coordinator.core.access;
 
+import java.util.function.UnaryOperator;
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.error.ErrorCode;
@@ -18,6 +19,7 @@ import java.util.function.Consumer;
  * Authorizes the parts of one request. It travels with the request, which changes threads. A method that is given a
  * cluster state needs the whole one.
  *
+ * @param renewal returns a user with the current roles, or fails if the account or token is gone
  * @param tenant the header {@code securitytenant}; empty: the global tenant
  * @param action what the request does to its indices
  * @param denials gets each refusal for the audit log, also those of single items
@@ -25,35 +27,44 @@ import java.util.function.Consumer;
  */
 public record Access(
         Identity user,
+        UnaryOperator<Identity> renewal,
         String tenant,
         Action action,
         Consumer<String> denials,
         Consumer<String> targets,
         ComplianceLog compliance) {
     /** For what the coordinator does on its own. */
-    public static final Access UNRESTRICTED =
-            new Access(Identity.UNRESTRICTED, "", Action.SEARCH, _ -> {}, _ -> {}, ComplianceLog.NONE);
+    public static final Access UNRESTRICTED = withoutLogin(Identity.UNRESTRICTED, Action.SEARCH);
 
     /** For a request without a login. It permits nothing. */
-    public static final Access GUEST = new Access(
-            Identity.of("guest", "", Privileges.of(Set.of())), "", Action.LOGIN, _ -> {}, _ -> {}, ComplianceLog.NONE);
+    public static final Access GUEST = withoutLogin(Identity.of("guest", "", Privileges.of(Set.of())), Action.LOGIN);
+
+    private static Access withoutLogin(Identity user, Action action) {
+        return new Access(user, UnaryOperator.identity(), "", action, _ -> {}, _ -> {}, ComplianceLog.NONE);
+    }
 
     /** Fails unless the user may use a route with this action. */
     public static Access toRoute(
             Identity user,
+            UnaryOperator<Identity> renewal,
             String tenant,
             Action action,
             Consumer<String> denials,
             Consumer<String> targets,
             ComplianceLog compliance) {
-        Access access = new Access(user, tenant, action.onIndices(), denials, targets, compliance);
+        Access access = new Access(user, renewal, tenant, action.onIndices(), denials, targets, compliance);
         access.require(action);
         return access;
     }
 
     /** The access of the same user and request for another action. Checks no permission. */
     public Access to(Action other) {
-        return new Access(user, tenant, other, denials, targets, compliance);
+        return new Access(user, renewal, tenant, other, denials, targets, compliance);
+    }
+
+    /** The access with the user's current roles. Work without an overall deadline takes it for each batch. */
+    public Access renewed() {
+        return new Access(renewal.apply(user), renewal, tenant, action, denials, targets, compliance);
     }
 
     /** Whether the user may do the action on all documents and fields of all indices. */

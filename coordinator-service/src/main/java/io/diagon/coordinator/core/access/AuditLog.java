@@ -1,5 +1,6 @@
 package io.diagon.coordinator.core.access;
 
+import io.diagon.error.ErrorCode;
 import com.google.common.hash.Hashing;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.resources.Resource;
@@ -132,6 +133,11 @@ public final class AuditLog implements AutoCloseable {
                             "audit_missing_privileges",
                             denials.stream().map(AuditLog::shortened).toList()));
         }
+    }
+
+    /** Logs a refusal that is no part of the event of its request. */
+    public void refused(Request request, Identity user, Action action, String denial) {
+        answered(request, user, action, List.of(), List.of(denial), ErrorCode.FORBIDDEN.status());
     }
 
     /** Whether a permitted request is logged. */

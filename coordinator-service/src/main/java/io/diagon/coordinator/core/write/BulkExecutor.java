@@ -481,6 +481,11 @@ public final class BulkExecutor {
             this(access, refresh, timeout, activeCopies, MemoryAccount.upTo(0));
         }
 
+        /** See {@link Access#renewed}. */
+        public BulkOptions renewed() {
+            return new BulkOptions(access.renewed(), refresh, timeout, activeCopies, memory);
+        }
+
         /** Limits the waits of a write on an active shard. A short timeout does not shorten them. */
         Duration writeTimeout() {
             return Comparators.max(timeout, DEFAULT_TIMEOUT);
