@@ -2,10 +2,18 @@ package io.diagon.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.testing.Poll;
+import io.diagon.testing.Repository;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Policies, rollovers and statistics give a user nothing that a direct request would refuse. */
 class IndirectRightsTest extends SecureClusterTest {
+    private static final String OWNER = """
+        {"cluster_permissions": [%s], "index_permissions": [{"index_patterns": ["%s"], "allowed_actions": ["*"]}]}""";
+
     @Test
     void attachingAPolicyNeedsThePermissionsForItsActions() {
         String policy = """
@@ -32,6 +40,104 @@ class IndirectRightsTest extends SecureClusterTest {
 
         roller.ok("POST", "/logs/_rollover", "");
         assertThat(roller.status("POST", "/logs/_rollover", "")).isEqualTo(403);
+        ADMIN.ok("PUT", "/taken", "");
+        assertThat(roller.status("POST", "/logs/_rollover/taken", "")).isEqualTo(403);
+    }
+
+    @Test
+    void theHistoryOfAnIndexLeadsNoRolloverToAForbiddenName() {
+        Client mover = user("mover", OWNER.formatted("", "moved*"));
+        String history = "{\"history\": {\"provided_name\": \"<%s-{now/d}-1>\"}}";
+        assertThat(mover.status("PUT", "/moved-1", history.formatted("foreign")))
+                .isEqualTo(403);
+        mover.ok("PUT", "/moved-1", history.formatted("moved"));
+    }
+
+    @Test
+    void aTemplateOpensNoForeignIndexToItsAuthor() {
+        Client author = user("author", OWNER.formatted("\"*template*\"", "team*"));
+        String aliases = "{\"aliases\": {\"team\": {}}}";
+        author.ok("PUT", "/_component_template/team", "{\"template\": " + aliases + "}");
+        author.ok("PUT", "/_index_template/team", "{\"index_patterns\": [\"team-*\"], \"composed_of\": [\"team\"]}");
+        ADMIN.ok("PUT", "/_component_template/base", "{\"template\": {}}");
+        ADMIN.ok("PUT", "/_index_template/pay", "{\"index_patterns\": [\"pay*\"], \"composed_of\": [\"base\"]}");
+
+        assertThat("""
+            /_template/a {"index_patterns": ["foreign*"], "aliases": {"team": {}}}
+            /_template/b {"index_patterns": ["t*"], "aliases": {"{index}am": {}}}
+            /_index_template/c {"index_patterns": ["foreign*"], "composed_of": ["team"]}
+            /_component_template/base {"template": %s}
+            """.formatted(aliases).lines().map(line -> line.split(" ", 2)))
+                .allSatisfy(request ->
+                        assertThat(author.status("PUT", request[0], request[1])).isEqualTo(403));
+    }
+
+    @Test
+    void aQueryRunsOnlyOnIndicesThatItsUserMaySearch() {
+        ADMIN.ok("PUT", "/managed/_doc/1?refresh", "{\"pin\": 7}");
+        Client manager = user("manager", """
+            {"index_permissions": [{"index_patterns": ["managed"], "allowed_actions": ["manage", "*/field_caps"]}]}""");
+        String guess = """
+            {"query": {"script": {"script": "if (doc['pin'].value == 7) throw new Exception(); true"}}}""";
+        assertThat(Stream.of(ADMIN, manager)
+                        .map(user -> user.ok("POST", "/managed/_validate/query", guess)
+                                .get("valid")
+                                .asBoolean()))
+                .containsExactly(false, true);
+        String filter = "{\"index_filter\": {\"term\": {\"pin\": 8}}}";
+        assertThat(Stream.of(ADMIN, manager)
+                        .map(user -> user.ok("POST", "/managed/_field_caps?fields=pin", filter)
+                                .get("indices")
+                                .size()))
+                .containsExactly(0, 1);
+    }
+
+    @Test
+    void aDocumentRunsNoPipelineOfAForbiddenIndex() {
+        String pipeline = "{\"processors\": [{%s}]}";
+        ADMIN.ok("PUT", "/_ingest/pipeline/last", pipeline.formatted("\"drop\": {}"));
+        ADMIN.ok(
+                "PUT",
+                "/_ingest/pipeline/move",
+                pipeline.formatted("\"set\": {\"field\": \"_index\", \"value\": \"guarded\"}"));
+        ADMIN.ok("PUT", "/guarded", "{\"settings\": {\"final_pipeline\": \"last\"}}");
+        Client writer = user("writer", OWNER.formatted("", "open"));
+        assertThat(writer.status("PUT", "/open/_doc/1?pipeline=move", "{}")).isEqualTo(403);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"source", "target"})
+    void aBackgroundTaskLosesThePermissionsOfItsUserAndItsRefusalIsLogged(String lost) {
+        String prefix = "lose-" + lost + "-";
+        String reindex = "\"indices:data/write/reindex\"";
+        Client copier = user(lost, OWNER.formatted(reindex, prefix + "*"));
+        ADMIN.ok("PUT", "/" + prefix + "source/_doc/1", "{}");
+        ADMIN.ok("PUT", "/" + prefix + "source/_doc/2?refresh", "{}");
+        ADMIN.ok("POST", "/" + prefix + "source/_refresh", "");
+        String task = copier.ok(
+                        "POST", "/_reindex?wait_for_completion=false&requests_per_second=0.01", """
+            {"source": {"index": "%1$ssource", "size": 1}, "dest": {"index": "%1$starget"}}""".formatted(prefix))
+                .get("task")
+                .asString();
+        Poll.until(
+                "the task pauses after its first page",
+                () -> ADMIN.ok("GET", "/_tasks/" + task, "")
+                                .at("/task/status/created")
+                                .asInt(0)
+                        == 1);
+
+        ADMIN.ok(
+                "PUT", API + "roles/" + lost, OWNER.formatted(reindex, prefix + (lost.equals("source") ? "t*" : "s*")));
+        copier.ok("POST", "/_reindex", """
+            {"source": {"index": "none*"}, "dest": {"index": "none"}}"""); // the worker has the new role then
+        ADMIN.ok("POST", "/_reindex/" + task + "/_rethrottle?requests_per_second=-1", "");
+
+        assertThat(ADMIN.ok("GET", "/_tasks/" + task + "?wait_for_completion=true", "")
+                        .toString())
+                .contains("no permissions");
+        Poll.until(
+                "the refusal is logged",
+                () -> Repository.read(directory.resolve("audit.json")).contains(" " + prefix + lost + "\"]"));
     }
 
     @Test
@@ -64,13 +170,18 @@ class IndirectRightsTest extends SecureClusterTest {
     @Test
     void statisticsNameNoHiddenField() {
         ADMIN.ok("PUT", "/hints", """
-            {"mappings": {"properties": {"shown": {"type": "completion"}, "hidden": {"type": "completion"}}}}""");
-        ADMIN.ok("PUT", "/hints/_doc/1?refresh", "{\"shown\": \"a\", \"hidden\": \"b\"}");
+            {"mappings": {"properties": {"shown": {"type": "completion"}, "hidden": {"type": "completion"},
+              "hidden_text": {"type": "text", "fielddata": true}}}}""");
+        ADMIN.ok("PUT", "/hints/_doc/1?refresh", "{\"shown\": \"a\", \"hidden\": \"b\", \"hidden_text\": \"c\"}");
+        ADMIN.ok("GET", "/hints/_search?sort=hidden_text", "");
         Client watcher = user("watcher", """
-            {"index_permissions": [{"index_patterns": ["hints"], "allowed_actions": ["*"], "fls": ["shown"]}]}""");
+            {"cluster_permissions": ["cluster_monitor"],
+             "index_permissions": [{"index_patterns": ["hints"], "allowed_actions": ["*"], "fls": ["shown"]}]}""");
 
         assertThat(watcher.ok("GET", "/hints/_stats/completion?fields=*", "").toString())
                 .contains("shown")
                 .doesNotContain("hidden");
+        assertThat(ADMIN.send("GET", "/_cat/fielddata", "").body()).contains("hidden");
+        assertThat(watcher.ok("GET", "/_cat/fielddata?format=json", "")).isEmpty();
     }
 }

@@ -100,7 +100,7 @@ class SecureSnapshotTest extends SecureClusterTest {
     @Test
     void onlyUsersWhoMayTakeSnapshotsChooseTheRepositoryOfAnIndex() {
         Client owner = user("owner", """
-            {"cluster_permissions": ["cluster:admin/snapshot/restore", "*template*", "*/ism/*"],
+            {"cluster_permissions": ["cluster:admin/snapshot/restore", "*template*", "*/ism/*", "*/snapshot_man*"],
              "index_permissions": [{"index_patterns": ["*"], "allowed_actions": ["*"]}]}""");
         String policy = """
             {"policy": {"description": "", "default_state": "a", "states": [{"name": "a", "actions": [%s]}]}}""";
@@ -110,6 +110,7 @@ class SecureSnapshotTest extends SecureClusterTest {
         owner.ok("PUT", "/mine-1", "{\"aliases\": {\"mine\": {}}, \"settings\": {\"blocks.write\": true}}");
         ADMIN.ok("PUT", "/_snapshot/r/mine?wait_for_completion=true", "{\"indices\": \"mine-1\"}");
         ADMIN.ok("PUT", "/_plugins/_ism/policies/move", move);
+        ADMIN.ok("PUT", "/_component_template/bucket", "{\"template\": {\"settings\": " + settings + "}}");
 
         assertThat("""
             PUT /mine-new {"settings": %1$s}
@@ -119,6 +120,9 @@ class SecureSnapshotTest extends SecureClusterTest {
             PUT /_template/mine {"index_patterns": ["mine-old*"], "settings": %1$s}
             PUT /_index_template/mine {"index_patterns": ["mine-next*"], "template": {"settings": %1$s}}
             PUT /_component_template/mine {"template": {"settings": %1$s}}
+            PUT /_index_template/mine {"index_patterns": ["mine-next*"], "composed_of": ["bucket"]}
+            POST /_plugins/_sm/policies/own {"snapshot_config": {"repository": "r"}, \
+            "creation": {"schedule": {"cron": {"expression": "0 0 1 1 *", "timezone": "UTC"}}}}
             POST /_snapshot/r/mine/_restore {"rename_pattern": "1", "rename_replacement": "9", "index_settings": %1$s}
             PUT /_plugins/_ism/policies/own-move %2$s
             PUT /_plugins/_ism/policies/own-copy %3$s
@@ -131,7 +135,7 @@ class SecureSnapshotTest extends SecureClusterTest {
         ADMIN.ok("PUT", "/_cluster/settings", "{\"transient\": {\"cluster.remote_store.repository\": \"r\"}}");
         owner.ok("PUT", "/_component_template/mine", "{\"template\": {\"settings\": " + settings + "}}");
         ADMIN.ok("PUT", "/_cluster/settings", "{\"transient\": {\"cluster.remote_store.repository\": null}}");
-        List.of("/mine-1", "/_component_template/mine", "/_plugins/_ism/policies/move")
+        List.of("/mine-1", "/_component_template/mine", "/_component_template/bucket", "/_plugins/_ism/policies/move")
                 .forEach(path -> ADMIN.ok("DELETE", path, ""));
     }
 

@@ -139,7 +139,7 @@ final class NodesEndpoint implements RestEndpoint {
                     } else if (level.equals("shards")) {
                         writeCopies(node, nodeStats, view, selection, json);
                     }
-                    NodeStatsWriter.writeCorruptedCopies(nodeStats, state, json);
+                    NodeStatsWriter.writeCorruptedCopies(nodeStats, view, json);
                     json.writeEndObject();
                 }
                 if (isWanted.test("caches")) {
@@ -151,7 +151,7 @@ final class NodesEndpoint implements RestEndpoint {
                     SearchStatsWriter.write(search, node.getRolesList().contains(NodeRole.DATA), backpressure, json);
                 }
                 if (nodeStats.hasUncleanShutdown()) {
-                    NodeStatsWriter.writeUncleanShutdown(nodeStats.getUncleanShutdown(), state, json);
+                    NodeStatsWriter.writeUncleanShutdown(nodeStats.getUncleanShutdown(), view, json);
                 }
             });
         });

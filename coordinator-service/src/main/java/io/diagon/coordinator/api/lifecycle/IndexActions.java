@@ -219,7 +219,8 @@ final class IndexActions {
             if (target.isEmpty()) {
                 throw failed("Missing rollover_alias index setting [index=" + index.getName() + "]");
             }
-            Rollovers.Plan plan = cluster.rollovers().plan(target, "", conditions, Json.EMPTY_OBJECT);
+            Rollovers.Plan plan =
+                    cluster.rollovers().plan(target, "", conditions, Json.EMPTY_OBJECT, Access.UNRESTRICTED);
             if (!plan.oldIndex().getName().equals(index.getName())) {
                 throw failed("Missing alias or not the write index when rollover [index=" + index.getName() + "]");
             }

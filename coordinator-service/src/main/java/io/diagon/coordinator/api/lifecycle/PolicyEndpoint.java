@@ -94,7 +94,12 @@ final class PolicyEndpoint implements RestEndpoint, ResourceType.Owner {
 
     private RestResponse putSnapshotPolicy(RestRequest request) {
         request.access().requireEverywhere(Action.SEARCH);
-        SnapshotPolicy.parse(request.variable("name"), request.json()).options().authorize(request.access());
+        SnapshotPolicy policy = SnapshotPolicy.parse(request.variable("name"), request.json());
+        request.access().require(Action.CREATE_SNAPSHOT);
+        if (policy.deletion() != null) {
+            request.access().require(Action.DELETE_SNAPSHOT);
+        }
+        policy.options().authorize(request.access());
         return put(Policy.Kind.SNAPSHOT, request.json(), request);
     }
 

@@ -133,7 +133,12 @@ public final class PolicyHistory {
         IndexCondition full = new IndexCondition(
                 IndexCondition.Measure.DOCUMENTS, PolicySettings.HISTORY_MAX_DOCS.in(settings), "full");
         Rollovers.Plan plan = cluster.rollovers()
-                .plan(ALIAS, newName(), List.of(old, full, IndexCondition.NOT_EMPTY), definition(settings));
+                .plan(
+                        ALIAS,
+                        newName(),
+                        List.of(old, full, IndexCondition.NOT_EMPTY),
+                        definition(settings),
+                        Access.UNRESTRICTED);
         if (Stream.of(old, full).anyMatch(limit -> plan.meetsAll(List.of(limit, IndexCondition.NOT_EMPTY)))) {
             cluster.commands().execute(ClusterCommand.newBuilder().setRollover(plan.command()), TIMEOUT);
         }

@@ -42,16 +42,8 @@ final class RolloverEndpoint implements RestEndpoint {
                 request.variable("index"),
                 request.variable("new_index", ""),
                 body.find("conditions").map(Rollovers::parseConditions).orElse(List.of()),
-                body.with("conditions", null));
-        request.access().checkName(commands.state(), plan.oldIndex().getName());
-        if (plan.command().hasIndex()) { // the permission on a data stream covers its backing indices
-            request.access().checkName(commands.state(), plan.newIndex());
-            request.access().to(Action.CREATE_INDEX).checkName(commands.state(), plan.newIndex());
-        }
-        request.access()
-                .checkAliasesOfNew(
-                        plan.newIndex(),
-                        plan.command().getIndex().getAliasesMap().keySet());
+                body.with("conditions", null),
+                request.access());
         boolean isDryRun = request.get(DRY_RUN, false);
         boolean rolls = plan.isDue() && !isDryRun;
         int copies = request.get(TimeoutParameters.ACTIVE_SHARDS, 1);

@@ -5,6 +5,8 @@ import static io.diagon.error.SearchException.invalid;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.DataStreams;
 import io.diagon.cluster.IndexTemplates;
+import io.diagon.coordinator.core.access.Access;
+import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.index.CreateIndexParser;
 import io.diagon.coordinator.core.index.IndexBlocks;
@@ -68,10 +70,12 @@ public final class Rollovers {
     }
 
     /**
+     * Checks each name before an error can tell anything about it.
+     *
      * @param newName with date math; empty: the name of the old index with the next number
      * @param definition the settings, mappings and aliases of the new index
      */
-    public Plan plan(String target, String newName, List<IndexCondition> conditions, Json definition) {
+    public Plan plan(String target, String newName, List<IndexCondition> conditions, Json definition, Access access) {
         ClusterState state = commands.state();
         if (state.members(target).isEmpty()) {
             throw invalid(
@@ -81,6 +85,7 @@ public final class Rollovers {
         }
         IndexMetadata old = state.writeIndex(target)
                 .orElseThrow(() -> invalid("rollover target [" + target + "] does not point to a write index"));
+        access.checkName(state, old.getName()); // the permission on a data stream covers its next index too
         IndexBlocks.check(state, old, IndexBlocks.Level.METADATA);
         RolloverCommand.Builder command =
                 RolloverCommand.newBuilder().setName(target).setOldIndexUuid(old.getUuid());
@@ -101,6 +106,9 @@ public final class Rollovers {
             name = DateMathNames.resolve(provided, now);
             command.setIndex(
                     CreateIndexParser.parse(name, definition).setProvidedName(provided.equals(name) ? "" : provided));
+            access.checkName(state, name);
+            access.to(Action.CREATE_INDEX).checkName(state, name);
+            access.checkAliasesOfNew(name, command.getIndex().getAliasesMap().keySet());
             if (IndexTemplates.forIndex(state, name, false).containsAliases(target)) {
                 throw invalid("Rollover alias [" + target
                         + "] can point to multiple indices, found duplicated alias in an index template");

@@ -255,7 +255,9 @@ final class ByQueryRun {
             long start = System.nanoTime();
             List<Optional<BulkItem>> items = operations.of(hits);
             Iterator<BulkItemResponse> responses = services.writes()
-                    .execute(items.stream().flatMap(Optional::stream).toList(), options.writes().renewed())
+                    .execute(
+                            items.stream().flatMap(Optional::stream).toList(),
+                            options.writes().renewed())
                     .iterator();
             for (int i = 0; i < hits.size(); i++) {
                 BulkItemResponse response = items.get(i).isPresent() ? responses.next() : null;

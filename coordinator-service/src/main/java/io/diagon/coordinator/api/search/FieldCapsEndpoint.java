@@ -118,7 +118,8 @@ final class FieldCapsEndpoint implements RestEndpoint {
         Json filter = request.optionalJson().members().get("index_filter");
         return IndexParameters.resolve(request.view(watcher.current()), request, IndexParameters.OPEN_OR_NAMED).stream()
                 .filter(index -> index.getState() == IndexMetadata.State.OPEN)
-                .filter(index -> filter == null || hasMatch(index, filter, request))
+                .filter(index ->
+                        filter == null || !request.access().maySearch(index) || hasMatch(index, filter, request))
                 .toList();
     }
 

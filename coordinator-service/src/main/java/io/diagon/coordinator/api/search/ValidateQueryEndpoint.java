@@ -58,7 +58,11 @@ final class ValidateQueryEndpoint implements RestEndpoint {
             return invalid(explains, failure.toFailure());
         }
         try {
-            SearchResponse response = searches.start(search).finish();
+            List<SearchRequest.Target> searchable = search.targets().stream()
+                    .filter(target -> request.access().maySearch(target.index()))
+                    .toList();
+            SearchResponse response =
+                    searches.start(search.withTargets(searchable)).finish();
             return response.failures().isEmpty()
                     ? valid(explains, request.get(ALL_SHARDS, false), search, response)
                     : invalid(explains, reason(response.failures()));

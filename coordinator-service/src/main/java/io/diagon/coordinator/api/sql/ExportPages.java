@@ -136,7 +136,8 @@ final class ExportPages implements AutoCloseable {
         }
         pageMemory.close();
         pageMemory = task.track(breaker.open());
-        SearchRequest page = export.part(body).withCaller(Caller.ofTask(export.access().renewed(), pageMemory));
+        SearchRequest page =
+                export.part(body).withCaller(Caller.ofTask(export.access().renewed(), pageMemory));
         task.cancellation().add(page.cancellation());
         try {
             return UserCluster.page(readers.search(page, shards), "", pageMemory);

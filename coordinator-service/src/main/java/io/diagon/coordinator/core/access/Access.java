@@ -1,6 +1,5 @@
 package io.diagon.coordinator.core.access;
 
-import java.util.function.UnaryOperator;
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.error.ErrorCode;
@@ -14,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Authorizes the parts of one request. It travels with the request, which changes threads. A method that is given a
@@ -165,6 +165,22 @@ public record Access(
         }
     }
 
+    /**
+     * Checks an alias that a template gives to the new indices of a pattern, whoever creates them. Like any alias, it
+     * must not give the user a permission that the pattern does not.
+     */
+    public void checkAliasOfTemplate(String alias, String pattern) {
+        Privileges privileges = user.privileges();
+        for (Action each : Action.values()) {
+            boolean mayGive = alias.contains("{index}")
+                    ? each.scope() == Action.Scope.INDEX && privileges.permits(each)
+                    : privileges.permits(each, alias);
+            if (mayGive && !privileges.permitsEverywhere(each) && !privileges.permits(each, pattern)) {
+                throw to(each).denied(pattern);
+            }
+        }
+    }
+
     /** Checks the aliases of an index that does not exist yet. */
     public void checkAliasesOfNew(String name, Set<String> aliases) {
         IndexMetadata index = IndexMetadata.newBuilder().setName(name).build();
@@ -216,6 +232,11 @@ public record Access(
                 throw to(each).denied("*");
             }
         }
+    }
+
+    /** A query tells about the documents that it runs on. So an action that reads none runs it only if this holds. */
+    public boolean maySearch(IndexMetadata index) {
+        return user.privileges().permits(Action.SEARCH, index);
     }
 
     /** Whether the user sees hashes instead of some texts of the index. */

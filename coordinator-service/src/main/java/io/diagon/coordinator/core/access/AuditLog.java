@@ -1,11 +1,11 @@
 package io.diagon.coordinator.core.access;
 
-import io.diagon.error.ErrorCode;
 import com.google.common.hash.Hashing;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.resources.Resource;
 import io.diagon.coordinator.core.access.resources.ResourceKind;
 import io.diagon.coordinator.core.access.resources.SecuritySnapshot;
+import io.diagon.error.ErrorCode;
 import io.diagon.memory.FairShare;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;

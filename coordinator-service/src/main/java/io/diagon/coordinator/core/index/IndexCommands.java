@@ -186,6 +186,7 @@ public final class IndexCommands {
 
     /** @param create fails if the template exists */
     public void putTemplate(IndexTemplate template, boolean create, Duration timeout) {
+        TemplatePermission.check(state(), template, access);
         PutTemplateCommand.Builder command =
                 PutTemplateCommand.newBuilder().setTemplate(template).setCreate(create);
         execute(ClusterCommand.newBuilder().setPutTemplate(command), timeout);

@@ -36,7 +36,7 @@ final class RepositoryPermission {
             case CREATE_INDEX -> Stream.of(command.getCreateIndex().getSettingsMap());
             case UPDATE_INDEX_SETTINGS ->
                 Stream.of(command.getUpdateIndexSettings().getSettingsMap());
-            case PUT_TEMPLATE -> Stream.of(settings(command.getPutTemplate().getTemplate()));
+            case PUT_TEMPLATE -> ofTemplate(state, command.getPutTemplate().getTemplate());
             case ROLLOVER -> Stream.of(command.getRollover().getIndex().getSettingsMap());
             case RESIZE -> ofResize(state, command.getResize());
             case RESTORE -> ofRestore(state, command.getRestore());
@@ -64,10 +64,11 @@ final class RepositoryPermission {
                 });
         return Stream.concat(
                 writers.map(IndexMetadata::getSettingsMap),
-                restore.getGlobal().getTemplatesList().stream().map(RepositoryPermission::settings));
+                restore.getGlobal().getTemplatesList().stream().flatMap(template -> ofTemplate(state, template)));
     }
 
-    private static Map<String, String> settings(IndexTemplate template) {
-        return template.getDefinition().getSettingsMap();
+    private static Stream<Map<String, String>> ofTemplate(ClusterState state, IndexTemplate template) {
+        return TemplatePermission.withComponents(state, template)
+                .map(part -> part.getDefinition().getSettingsMap());
     }
 }

@@ -17,6 +17,7 @@ import io.diagon.protocol.write.WriteResult;
 import io.diagon.script.runtime.JsonMaps;
 import java.util.Locale;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
@@ -37,10 +38,20 @@ final class DocumentIngestion {
     private final RequestBreaker breaker;
     private final IndexPipelines indices;
     private final RequestMemory added;
+    private final BiConsumer<BulkItem, String> checkTarget;
     private final long start = System.nanoTime();
 
-    /** @param added accounts for the bytes that pipelines add to the documents */
-    DocumentIngestion(IngestPipelines pipelines, RequestBreaker breaker, RequestMemory added, IndexPipelines indices) {
+    /**
+     * @param added accounts for the bytes that pipelines add to the documents
+     * @param checkTarget fails unless the user may write the item to this other index
+     */
+    DocumentIngestion(
+            IngestPipelines pipelines,
+            RequestBreaker breaker,
+            RequestMemory added,
+            IndexPipelines indices,
+            BiConsumer<BulkItem, String> checkTarget) {
+        this.checkTarget = checkTarget;
         this.pipelines = pipelines;
         this.breaker = breaker;
         this.added = added;
@@ -193,9 +204,11 @@ final class DocumentIngestion {
         }
         String index = DateMathNames.resolve(text(fields.get(Metadata.INDEX)), System.currentTimeMillis());
         fields.put(Metadata.INDEX, index);
-        // A document that moves to another index gets the final pipeline of that one.
-        String last =
-                index.equals(item.index()) ? names.last() : indices.of(index).last();
+        String last = names.last();
+        if (!index.equals(item.index())) {
+            checkTarget.accept(item, index); // the document gets the final pipeline of that index
+            last = indices.of(index).last();
+        }
         if (!pipelines.run(last, fields)) {
             return null;
         }

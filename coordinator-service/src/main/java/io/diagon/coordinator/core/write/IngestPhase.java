@@ -48,7 +48,12 @@ final class IngestPhase {
             return new BulkResponse(executor.apply(items, options), -1);
         }
         try (RequestMemory added = breaker.open()) {
-            DocumentIngestion ingestion = new DocumentIngestion(pipelines, breaker, added, new IndexPipelines(current));
+            DocumentIngestion ingestion = new DocumentIngestion(
+                    pipelines,
+                    breaker,
+                    added,
+                    new IndexPipelines(current),
+                    (item, index) -> options.accessOf(item).checkName(current, index));
             if (items.stream().noneMatch(ingestion::isNeeded)) {
                 return new BulkResponse(executor.apply(items, options), -1);
             }

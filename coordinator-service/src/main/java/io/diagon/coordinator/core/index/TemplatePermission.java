@@ -1,0 +1,37 @@
+package io.diagon.coordinator.core.index;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.core.access.Access;
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.memory.RequestScope;
+import io.diagon.protocol.cluster.IndexTemplate;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** A template applies to the indices of other users too, so its aliases must not open them to its author. */
+final class TemplatePermission {
+    private TemplatePermission() {}
+
+    static void check(ClusterState state, IndexTemplate template, Access access) {
+        List<String> patterns = template.getKind() != IndexTemplate.Kind.COMPONENT
+                ? template.getIndexPatternsList()
+                : state.templates(IndexTemplate.Kind.COMPOSABLE).stream()
+                        .filter(user -> user.getComposedOfList().contains(template.getName()))
+                        .flatMap(user -> user.getIndexPatternsList().stream())
+                        .toList();
+        withComponents(state, template)
+                .flatMap(part -> part.getDefinition().getAliasesMap().keySet().stream())
+                .forEach(alias -> patterns.forEach(pattern -> {
+                    RequestScope.current().spend(Action.values().length);
+                    access.checkAliasOfTemplate(alias, pattern);
+                }));
+    }
+
+    /** The template, and those of its components that exist. */
+    static Stream<IndexTemplate> withComponents(ClusterState state, IndexTemplate template) {
+        return Stream.concat(
+                Stream.of(template),
+                state.templates(IndexTemplate.Kind.COMPONENT).stream()
+                        .filter(component -> template.getComposedOfList().contains(component.getName())));
+    }
+}
