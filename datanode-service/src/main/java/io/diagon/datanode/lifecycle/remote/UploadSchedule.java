@@ -118,11 +118,16 @@ final class UploadSchedule {
 
     /** An idle shard has work only after a change of its index, or the loss of its manifest. */
     boolean hasWork() {
-        return !shard.remote().isIdle() || mustWake() || hasFilesToRelease() || isRedefined() || scrub.isManifestLost();
+        return isRedefined() || !shard.remote().isIdle() || mustWake() || hasFilesToRelease() || scrub.isManifestLost();
     }
 
     private boolean isRedefined() {
-        return Manifest.isRedefined(idleIndex, shard.index(), shard.id().getNumber());
+        IndexMetadata index = shard.index();
+        if (Manifest.isRedefined(idleIndex, index, shard.id().getNumber())) {
+            return true;
+        }
+        idleIndex = index; // or each shard could keep another old mapping on the heap
+        return false;
     }
 
     private boolean mustWake() {

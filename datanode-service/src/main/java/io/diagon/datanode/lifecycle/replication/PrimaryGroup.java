@@ -11,6 +11,7 @@ import io.diagon.datanode.storage.shard.ShardState;
 import io.diagon.datanode.storage.translog.Translog;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.write.WriteOperation;
 import java.util.ArrayList;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -63,7 +65,12 @@ public final class PrimaryGroup {
     /** One for each write request that waits. */
     private final List<Waiter> waiters = new ArrayList<>();
 
-    private volatile ClusterState applied = ClusterState.UNKNOWN;
+    private volatile Applied applied = new Applied(0, 0, null);
+
+    /** Of a cluster state. With the whole one, each group could keep another old state on the heap. */
+    private record Applied(
+            long term, long version, @Nullable IndexMetadata index) {}
+
     private final ActiveCopies active;
     private final IdlePrimary idle;
     /** The search replicas that refreshes wait for. The tracker does not know them, because writes do not wait. */
@@ -99,14 +106,17 @@ public final class PrimaryGroup {
      */
     synchronized void apply(
             ClusterState state, List<Follower> followers, Collection<String> inSync, int started, int copies) {
-        if (stopped != null || !state.newerThan(applied)) {
+        if (stopped != null || !state.reaches(applied.term, applied.version + 1)) {
             return;
         }
         // A search replica may have started by an earlier primary or by the idle mark, and its report may be under way.
-        boolean inheritsSearchReplicas = applied.indexByUuid(shard.id().getIndexUuid())
+        boolean inheritsSearchReplicas = Optional.ofNullable(applied.index)
                 .map(index -> Uploads.isIdle(index, shard.id().getNumber()))
                 .orElse(true);
-        applied = state;
+        applied = new Applied(
+                state.term(),
+                state.version(),
+                state.indexByUuid(shard.id().getIndexUuid()).orElse(null));
         active.set(started, copies, state.dataNodes(false).size());
         tracker.apply(
                 followers.stream()
@@ -148,7 +158,7 @@ public final class PrimaryGroup {
 
     /** Before the first {@link #apply}, a refresh would wait for no search replica. */
     boolean knowsItsCopies() {
-        return applied.known();
+        return applied.version > 0;
     }
 
     /** A write request, which {@link #replicate} carries out. */
@@ -440,7 +450,7 @@ public final class PrimaryGroup {
 
     /** Whether the in-sync set of the master has the copy. That of the tracker has it earlier. */
     boolean isPromotable(String id) {
-        return applied.indexByUuid(shard.id().getIndexUuid())
+        return Optional.ofNullable(applied.index)
                 .filter(index ->
                         ShardCopies.inSyncIds(index, shard.id().getNumber()).contains(id))
                 .isPresent();
