@@ -1,5 +1,6 @@
 package io.diagon.cluster;
 
+import com.google.common.collect.Lists;
 import io.diagon.index.FieldTypes;
 import io.diagon.index.Wildcards;
 import io.diagon.memory.RequestScope;
@@ -56,11 +57,16 @@ public final class IndexTemplates {
                         other.getIndexPatternsList().stream().anyMatch(their -> Wildcards.overlap(pattern, their)));
     }
 
-    /** Merges the component templates of a composable template and its own definition. */
+    /** Merges the component templates of a composable template, each once, and its own definition. */
     public static IndexDefinition compose(ClusterState state, IndexTemplate template) {
-        Stream<IndexDefinition> components = template.getComposedOfList().stream()
-                .map(name -> state.template(Kind.COMPONENT, name))
-                .map(component -> component == null ? IndexDefinition.getDefaultInstance() : component.getDefinition());
+        Stream<IndexDefinition> components =
+                Lists.reverse(Lists.reverse(template.getComposedOfList()).stream()
+                                .distinct()
+                                .toList())
+                        .stream()
+                        .map(name -> state.template(Kind.COMPONENT, name))
+                        .map(component ->
+                                component == null ? IndexDefinition.getDefaultInstance() : component.getDefinition());
         return merge(
                 Stream.concat(components, Stream.of(template.getDefinition())).toList());
     }

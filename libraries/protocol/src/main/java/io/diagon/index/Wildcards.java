@@ -74,6 +74,7 @@ public final class Wildcards {
         if (!isPattern(one) || !isPattern(other)) {
             return isPattern(one) ? matches(one, other) : matches(other, one);
         }
+        RequestScope.current().spend((long) STEPS_OF_CALL + one.length() + other.length());
         // A star of each takes up the middle of the other, so only their beginnings and their ends can differ.
         int head = Math.min(one.indexOf('*'), other.indexOf('*'));
         int tail = Math.min(one.length() - one.lastIndexOf('*'), other.length() - other.lastIndexOf('*')) - 1;

@@ -47,6 +47,19 @@ class IndexTemplatesTest {
     }
 
     @Test
+    void aRepeatedComponentIsMergedOnce() {
+        IndexDefinition.Builder part = IndexDefinition.newBuilder().addNullSettings(SHARDS);
+        ClusterState state = state(template(Kind.COMPONENT, "part", "", 0, setting(SHARDS, "1")).toBuilder()
+                .setDefinition(part)
+                .build());
+        IndexTemplate twice = IndexTemplate.newBuilder()
+                .addAllComposedOf(List.of("part", "part"))
+                .build();
+
+        assertThat(IndexTemplates.compose(state, twice).getNullSettingsList()).containsExactly(SHARDS);
+    }
+
+    @Test
     void componentsAreMergedFieldByField() {
         IndexTemplate own = template(
                         Kind.COMPOSABLE,

@@ -9,6 +9,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.IndexNames;
 import io.diagon.master.state.Decision;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.AliasMetadata;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.UpdateAliasesCommand;
@@ -130,6 +131,7 @@ public final class AliasChanges {
     }
 
     private static void checkOneWriteIndex(Collection<IndexMetadata> indices, String alias) {
+        RequestScope.current().spend(indices.size());
         List<String> writers = indices.stream()
                 .filter(index -> index.getAliasesOrDefault(alias, AliasMetadata.getDefaultInstance())
                         .getIsWriteIndex())

@@ -2,6 +2,7 @@ package io.diagon.master.index;
 
 import static io.diagon.error.SearchException.invalid;
 
+import com.google.common.base.CharMatcher;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.DataStreams;
 import io.diagon.cluster.FeatureLevels;
@@ -28,6 +29,9 @@ final class DataStreamChanges {
         long generation = older.isEmpty() ? 1 : older.getLast().getBacking().getGeneration() + 1;
         String index = DataStreams.indexName(name, generation);
         IndexCreation.checkFreeName(state, index);
+        if (CharMatcher.is('.').countIn(template.getTimestampField()) >= MappingRules.MAX_DEPTH) {
+            throw invalid("the timestamp field is nested more than [" + MappingRules.MAX_DEPTH + "] deep");
+        }
         IndexDefinition.Builder defaults =
                 IndexDefinition.newBuilder().putSettings(IndexSettings.HIDDEN.name(), "true");
         defaults.getMappingBuilder()

@@ -11,6 +11,7 @@ import io.diagon.cluster.Uploads;
 import io.diagon.error.SearchException;
 import io.diagon.master.state.Decision;
 import io.diagon.memory.MessageHeap;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.ChangeIndexStateCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.ManageIndexCommand;
@@ -74,6 +75,7 @@ public final class IndexChanges {
         long addedBytes = 0;
         List<ClusterRecord> records = new ArrayList<>();
         for (String uuid : command.getIndexUuidsList()) {
+            RequestScope.current().checkCancelled();
             IndexMetadata before = InPlaceSplit.listed(state, find(state, uuid));
             IndexMetadata index = command.hasAnalysis() ? withAddedAnalysis(before, command.getAnalysis()) : before;
             IndexSettingRules.checkUpdate(index, command.getSettingsMap(), command.getRemovedSettingsList());

@@ -209,9 +209,13 @@ public final class IndexCreation {
     /** The definition that a new index gets from the defaults of the cluster and from its templates. */
     static IndexDefinition inherited(ClusterState state, String name, IndexDefinition templates) {
         IndexDefinition.Builder named = templates.toBuilder().clearAliases();
-        templates
-                .getAliasesMap()
-                .forEach((alias, metadata) -> named.putAliases(alias.replace("{index}", name), metadata));
+        templates.getAliasesMap().forEach((alias, metadata) -> {
+            String expanded = alias.replace("{index}", name);
+            if (expanded.length() > alias.length()) {
+                IndexNames.checkAlias(expanded); // before many huge names fill the heap
+            }
+            named.putAliases(expanded, metadata);
+        });
         IndexDefinition.Builder defaults = IndexDefinition.newBuilder();
         if (state.settings().containsKey(ClusterSettings.DEFAULT_REPLICAS.name())) {
             defaults.putSettings(

@@ -9,6 +9,7 @@ import io.diagon.cluster.CanonicalFields;
 import io.diagon.error.SearchException;
 import io.diagon.index.FieldParameter;
 import io.diagon.index.FieldTypes;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
@@ -74,6 +75,7 @@ public final class MappingMerge {
      */
     static IndexMapping merge(
             IndexMapping current, IndexMapping update, boolean inferred, Map<String, String> settings) {
+        RequestScope.current().checkCancelled();
         IndexMapping.Builder merged = current.toBuilder();
         merged.clearProperties()
                 .addAllProperties(new MappingMerge(inferred)
@@ -115,6 +117,9 @@ public final class MappingMerge {
         Map<String, FieldMapping> merged = new LinkedHashMap<>();
         current.forEach(field -> merged.put(field.getName(), field));
         for (FieldMapping field : update) {
+            RequestScope.current()
+                    .spend(prefix.length()
+                            + FieldMapping.getDescriptor().toProto().getFieldCount());
             FieldMapping known = merged.get(field.getName());
             merged.put(
                     field.getName(),

@@ -5,6 +5,7 @@ import static io.diagon.error.SearchException.invalid;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.FieldTypes;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
@@ -22,7 +23,7 @@ import java.util.Set;
  */
 public final class MappingRules {
     /** Each object level is a nested protobuf message, and protobuf parses at most 100 nested messages. */
-    private static final int MAX_DEPTH = 50;
+    static final int MAX_DEPTH = 50;
 
     /**
      * Of the full names of all fields. Each shard keeps them, and the name of an object counts for each field in it.
@@ -131,10 +132,6 @@ public final class MappingRules {
             throw invalid("Field name [" + field.getName() + "] is longer than the limit of [" + maxNameLength
                     + "] characters");
         }
-        nameCharacters += path.length();
-        if (nameCharacters > MAX_NAME_CHARACTERS) {
-            throw invalid("Limit of total length of field names [" + MAX_NAME_CHARACTERS + "] has been exceeded");
-        }
         put(path, field);
         if (field.getType() == FieldType.JOIN) {
             JoinRelations.check(path, field);
@@ -147,6 +144,10 @@ public final class MappingRules {
     }
 
     private void put(String path, FieldMapping field) {
+        nameCharacters += path.length();
+        if (nameCharacters > MAX_NAME_CHARACTERS) {
+            throw invalid("Limit of total length of field names [" + MAX_NAME_CHARACTERS + "] has been exceeded");
+        }
         if (fields.put(path, field) != null) {
             throw definedTwice(path);
         }
@@ -169,6 +170,7 @@ public final class MappingRules {
     private void checkHiddenPaths(String path, FieldMapping field) {
         for (FieldMapping multiField : field.getFieldsList()) {
             String inner = path + "." + multiField.getName();
+            RequestScope.current().spend(inner.length());
             if (!fields.getOrDefault(inner, multiField).equals(multiField)) {
                 throw definedTwice(inner);
             }
@@ -209,6 +211,7 @@ public final class MappingRules {
             throw invalid("Cannot copy to field [" + target + "] since it is mapped as an object");
         }
         for (int dot = target.indexOf('.'); dot >= 0; dot = target.indexOf('.', dot + 1)) {
+            RequestScope.current().spend(dot);
             FieldMapping above = fields.get(target.substring(0, dot));
             if (above != null && !FieldTypes.isObject(above.getType())) {
                 throw invalid("[copy_to] may not be used to copy to a multi-field: [" + target + "]");

@@ -15,6 +15,7 @@ import io.diagon.protocol.cluster.PutTemplateCommand;
 import io.diagon.protocol.mapping.IndexMapping;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 
 /** Decides changes of the templates for new indices. Existing indices never change with a template. */
 public final class TemplateChanges {
@@ -130,8 +131,9 @@ public final class TemplateChanges {
     }
 
     private static void checkUnused(ClusterState state, List<String> components) {
+        Set<String> removed = Set.copyOf(components);
         List<String> users = state.templates(Kind.COMPOSABLE).stream()
-                .filter(template -> template.getComposedOfList().stream().anyMatch(components::contains))
+                .filter(template -> template.getComposedOfList().stream().anyMatch(removed::contains))
                 .map(IndexTemplate::getName)
                 .toList();
         if (!users.isEmpty()) {

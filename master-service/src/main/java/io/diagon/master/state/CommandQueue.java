@@ -5,6 +5,8 @@ import io.diagon.cluster.FeatureGate;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.master.state.Decision.Decider;
+import io.diagon.memory.CurrentUser;
+import io.diagon.memory.FairShare;
 import io.diagon.metrics.LatencyBuckets;
 import io.diagon.protocol.cluster.PendingTask;
 import io.diagon.protocol.record.ClusterRecord;
@@ -12,15 +14,18 @@ import io.diagon.protocol.record.RecordBatch;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.ArrayBlockingQueue;
+import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
@@ -28,32 +33,40 @@ import java.util.concurrent.atomic.AtomicLong;
 /**
  * Executes cluster commands one at a time on a single thread: decide on the current state, replicate the records,
  * answer. So no command decides on a state that another command is about to change.
+ *
+ * <p>The commands of nodes go first, so no user delays a failover by more than one decision. The {@link CurrentUser}s
+ * take turns, and their decisions have a {@link DecisionScope}.
  */
 public final class CommandQueue implements AutoCloseable {
+    /** For each user, and for all nodes together. */
     private static final int CAPACITY = 1000;
+
     private static final Duration COMMIT_TIMEOUT = Duration.ofSeconds(10);
 
     private final ReplicatedLog raft;
     private final Timer succeeded;
     private final Timer failed;
-    private final ThreadPoolExecutor executor;
+    private final ExecutorService executor = Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().name("cluster-commands").daemon().factory());
+    /** By user, in the order of their turns. Guarded by this. */
+    private final Map<String, Queue<Submitted>> waiting = new LinkedHashMap<>();
+
     private final AtomicLong lastOrder = new AtomicLong();
     private final Map<Long, Submitted> unfinished = new ConcurrentSkipListMap<>();
     private volatile long executingOrder;
 
-    private record Submitted(String source, long nanoTime) {}
+    private record Submitted(
+            long order,
+            String source,
+            String user,
+            long nanoTime,
+            Decider decider,
+            CompletableFuture<ClusterState> answer) {}
 
     public CommandQueue(ReplicatedLog raft, MeterRegistry registry) {
         this.raft = raft;
         this.succeeded = timer(registry, "done");
         this.failed = timer(registry, "failed");
-        this.executor = new ThreadPoolExecutor(
-                1,
-                1,
-                0,
-                TimeUnit.SECONDS,
-                new ArrayBlockingQueue<>(CAPACITY),
-                Thread.ofPlatform().name("cluster-commands").daemon().factory());
     }
 
     private static Timer timer(MeterRegistry registry, String outcome) {
@@ -65,8 +78,8 @@ public final class CommandQueue implements AutoCloseable {
     }
 
     /** The number of queued commands, without the running one. */
-    public int pending() {
-        return executor.getQueue().size();
+    public synchronized int pending() {
+        return waiting.values().stream().mapToInt(Queue::size).sum();
     }
 
     /** The command that is executed now and those that wait, the oldest first. */
@@ -82,13 +95,14 @@ public final class CommandQueue implements AutoCloseable {
     }
 
     /**
-     * Executes the command and returns the state after it.
+     * Executes the command and returns the state after it. A command that has not begun by the timeout is dropped.
      *
      * @param source the kind of command, for {@link #pendingTasks}
      */
     public ClusterState execute(String source, Decider decider, Duration timeout) {
+        CompletableFuture<ClusterState> answer = submit(source, decider);
         try {
-            return submit(source, decider).get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            return answer.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException failure) {
             if (failure.getCause() instanceof SearchException exception) {
                 throw exception;
@@ -102,37 +116,77 @@ public final class CommandQueue implements AutoCloseable {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new SearchException(ErrorCode.TASK_CANCELLED, "interrupted", interrupted);
+        } finally {
+            drop(answer);
         }
     }
 
-    CompletableFuture<ClusterState> submit(String source, Decider decider) {
-        CompletableFuture<ClusterState> answer = new CompletableFuture<>();
-        long order = lastOrder.incrementAndGet();
-        unfinished.put(order, new Submitted(source, System.nanoTime()));
-        try {
-            executor.execute(() -> {
-                executingOrder = order;
-                long start = System.nanoTime();
-                boolean success = false;
-                try {
-                    ClusterState after = decideAndReplicate(decider);
-                    success = true;
-                    answer.complete(after);
-                } catch (InterruptedException stopping) {
-                    Thread.currentThread().interrupt();
-                    answer.completeExceptionally(
-                            new SearchException(ErrorCode.NOT_MASTER, "master is stopping", stopping));
-                } catch (RuntimeException failure) {
-                    answer.completeExceptionally(failure);
-                } finally {
-                    (success ? succeeded : failed).record(System.nanoTime() - start, TimeUnit.NANOSECONDS);
-                }
-            });
-        } catch (RejectedExecutionException full) {
-            answer.completeExceptionally(new SearchException(
-                    ErrorCode.REJECTED_EXECUTION, "too many pending cluster commands [" + CAPACITY + "]", full));
+    synchronized CompletableFuture<ClusterState> submit(String source, Decider decider) {
+        String user = CurrentUser.name();
+        Queue<Submitted> own = waiting.computeIfAbsent(user, _ -> new ArrayDeque<>());
+        if (own.size() >= CAPACITY || executor.isShutdown()) {
+            return CompletableFuture.failedFuture(new SearchException(
+                    ErrorCode.REJECTED_EXECUTION, "too many pending cluster commands [" + CAPACITY + "]"));
         }
-        return answer.whenComplete((_, _) -> unfinished.remove(order));
+        Submitted command = new Submitted(
+                lastOrder.incrementAndGet(), source, user, System.nanoTime(), decider, new CompletableFuture<>());
+        own.add(command);
+        unfinished.put(command.order, command);
+        executor.execute(() -> next().ifPresent(this::run));
+        return command.answer;
+    }
+
+    private synchronized void drop(CompletableFuture<ClusterState> answer) {
+        Queue<Submitted> own = waiting.get(CurrentUser.name());
+        if (own != null && !answer.isDone()) {
+            own.stream()
+                    .filter(command -> command.answer.equals(answer))
+                    .findAny()
+                    .ifPresent(command -> {
+                        own.remove(command);
+                        unfinished.remove(command.order);
+                    });
+        }
+    }
+
+    private synchronized Optional<Submitted> next() {
+        waiting.values().removeIf(Queue::isEmpty);
+        return Optional.ofNullable(waiting.get(FairShare.NO_USER))
+                .or(() -> waiting.values().stream().findFirst())
+                .map(Queue::remove);
+    }
+
+    private synchronized void end(Submitted command) {
+        unfinished.remove(command.order);
+        Queue<Submitted> own = waiting.remove(command.user);
+        if (own != null) {
+            waiting.put(command.user, own);
+        }
+    }
+
+    private void run(Submitted command) {
+        executingOrder = command.order;
+        long start = System.nanoTime();
+        boolean success = false;
+        try {
+            ClusterState after;
+            try {
+                after = decideAndReplicate(
+                        command.user.isEmpty() ? command.decider : DecisionScope.around(command.decider));
+            } finally {
+                end(command);
+            }
+            success = true;
+            command.answer.complete(after);
+        } catch (InterruptedException stopping) {
+            Thread.currentThread().interrupt();
+            command.answer.completeExceptionally(
+                    new SearchException(ErrorCode.NOT_MASTER, "master is stopping", stopping));
+        } catch (RuntimeException | StackOverflowError failure) {
+            command.answer.completeExceptionally(failure);
+        } finally {
+            (success ? succeeded : failed).record(System.nanoTime() - start, TimeUnit.NANOSECONDS);
+        }
     }
 
     private ClusterState decideAndReplicate(Decider decider) throws InterruptedException {
@@ -164,7 +218,7 @@ public final class CommandQueue implements AutoCloseable {
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
         executor.shutdownNow();
     }
 }

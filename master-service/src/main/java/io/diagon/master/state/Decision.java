@@ -2,6 +2,7 @@ package io.diagon.master.state;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ClusterStateBuilder;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.IndexRouting;
 import io.diagon.protocol.cluster.Node;
@@ -51,6 +52,7 @@ public record Decision(List<ClusterRecord> records, boolean isDivisible) {
         List<ClusterRecord> records = new ArrayList<>();
         ClusterState next = state;
         for (Decider decider : deciders) {
+            RequestScope.current().checkCancelled();
             Decision step = decider.decide(next);
             records.addAll(step.records);
             next = step.applyTo(next);

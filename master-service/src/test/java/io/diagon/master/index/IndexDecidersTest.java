@@ -69,6 +69,18 @@ class IndexDecidersTest {
     }
 
     @Test
+    void aDeepTimestampFieldIsRejectedWithoutARecursion() {
+        ClusterStateMessage.Builder cluster = ClusterStateMessage.newBuilder();
+        cluster.addTemplatesBuilder()
+                .setName("logs")
+                .addIndexPatterns("logs")
+                .setTimestampField("a.".repeat(20_000) + "a");
+
+        assertThatThrownBy(() -> DataStreamChanges.addIndex(ClusterState.of(cluster.build()), "logs", "uuid", 1))
+                .hasMessageContaining("nested more than");
+    }
+
+    @Test
     void rejectsADuplicateIndex() {
         assertThatThrownBy(() -> create(state, "films")).hasMessage("index [films/uuid-films] already exists");
         CreateIndexCommand command = CreateIndexCommand.newBuilder()
