@@ -235,6 +235,7 @@ public final class DataNode implements AutoCloseable {
                 .setTerm(known.term())
                 .setVersion(known.version())
                 .addAllShards(ShardStatistics.local(storage.shards(), storage.store()))
+                .putAllOldDefinitionBytes(state.oldDefinitions().held())
                 .setDiskTotalBytes(storage.diskSpace().totalBytes())
                 .setDiskFreeBytes(storage.diskSpace().freeBytes());
     }
@@ -300,6 +301,7 @@ public final class DataNode implements AutoCloseable {
                 .addRoles(NodeRole.DATA)
                 .setSearchOnly(settings.snapshots().searchOnly())
                 .putAllAttributes(attributes)
+                .setNativeMemoryBytes(settings.limits().nativeMemoryBytes())
                 .setWriteBufferBytes(settings.limits().writeBufferBytes())
                 .build();
     }

@@ -1,5 +1,7 @@
 package io.diagon.cluster;
 
+import com.google.common.collect.ImmutableSortedMap;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
@@ -53,13 +55,14 @@ public record ClusterState(
         long version,
         String masterNodeId,
         SortedMap<String, Node> nodes,
-        IndexTable table,
+        Indices table,
         SortedMap<String, String> persistentSettings,
         SortedMap<String, String> transientSettings,
         StoredObjects objects,
         SnapshotState snapshots,
         ByteString secret,
-        StateHistory history) {
+        StateHistory history,
+        DerivedValues derived) {
 
     /** The state of a node before it has received one from a master. */
     public static final ClusterState UNKNOWN = of(ClusterStateMessage.getDefaultInstance());
@@ -73,6 +76,11 @@ public record ClusterState(
 
     /** The result has no history of changes. Fails if this version does not know the feature level. */
     public static ClusterState of(ClusterStateMessage message) {
+        return of(message, IndexTable.EMPTY, StoredObjects.NONE);
+    }
+
+    /** Shares the unchanged definitions with an earlier state. */
+    private static ClusterState of(ClusterStateMessage message, IndexTable indices, StoredObjects objects) {
         return new ClusterState(
                 message.getClusterName(),
                 message.getClusterUuid(),
@@ -83,13 +91,14 @@ public record ClusterState(
                 message.getVersion(),
                 message.getMasterNodeId(),
                 keyed(message.getNodesList(), Node::getId),
-                IndexTable.of(message.getIndicesList(), message.getRoutingList()),
+                IndexTable.of(Lists.transform(message.getIndicesList(), indices::sharing), message.getRoutingList()),
                 new TreeMap<>(message.getPersistentSettingsMap()),
                 new TreeMap<>(message.getTransientSettingsMap()),
-                StoredObjects.of(message),
+                StoredObjects.of(message, objects),
                 message.getSnapshots(),
                 message.getSecret(),
-                StateHistory.NONE);
+                StateHistory.NONE,
+                new DerivedValues());
     }
 
     /** The full state, including the secret and the unlisted indices, but without the history of changes. */
@@ -114,11 +123,20 @@ public record ClusterState(
                 .build();
     }
 
-    /** The same state with only these indices. */
-    public ClusterState withIndices(List<IndexMetadata> kept) {
-        List<IndexRouting> routing = kept.stream()
-                .flatMap(index -> Stream.ofNullable(table.routing().get(index.getUuid())))
-                .toList();
+    /** The same state with other indices, and without routing. */
+    public ClusterState withIndices(List<IndexMetadata> others) {
+        return with(IndexTable.of(others, List.of()));
+    }
+
+    /** The same state with only some of its listed indices, whose mappings may differ. Nothing can change it. */
+    public ClusterState withOnly(Stream<IndexMetadata> visible) {
+        return with(new VisibleIndices(
+                table,
+                visible.collect(ImmutableSortedMap.toImmutableSortedMap(
+                        Comparator.naturalOrder(), IndexMetadata::getName, index -> index))));
+    }
+
+    private ClusterState with(Indices others) {
         return new ClusterState(
                 clusterName,
                 clusterUuid,
@@ -129,13 +147,14 @@ public record ClusterState(
                 version,
                 masterNodeId,
                 nodes,
-                IndexTable.of(kept, routing),
+                others,
                 persistentSettings,
                 transientSettings,
                 objects,
                 snapshots,
                 secret,
-                StateHistory.NONE);
+                StateHistory.NONE,
+                new DerivedValues());
     }
 
     /** The indices that requests can name, by name. */
@@ -210,7 +229,7 @@ public record ClusterState(
     /** The state after the answer to a request that was made with this one; empty if there is no newer state. */
     public Optional<ClusterState> updated(WatchStateResponse update) {
         if (update.hasState()) {
-            return Optional.of(of(update.getState()));
+            return Optional.of(of(update.getState(), (IndexTable) table, objects));
         }
         ClusterState next = this;
         for (StateChange change : update.getChangesList()) {

@@ -51,7 +51,7 @@ public final class ClusterStateBuilder {
         secret = state.secret();
         masterNodeId = state.masterNodeId();
         nodes = new TreeMap<>(state.nodes());
-        table = state.table();
+        table = (IndexTable) state.table();
         snapshots = state.snapshots();
         objects = state.objects();
         persistentSettings = state.persistentSettings();
@@ -109,7 +109,8 @@ public final class ClusterStateBuilder {
                 builder.objects,
                 builder.snapshots,
                 builder.secret,
-                state.history().with(new StateHistory.Entry(change, builder.changedIndices)));
+                state.history().with(new StateHistory.Entry(change, builder.changedIndices)),
+                new DerivedValues());
     }
 
     private void apply(ClusterRecord record) {
@@ -131,7 +132,7 @@ public final class ClusterStateBuilder {
             case FEATURE_LEVEL_RAISED -> featureLevel = record.getFeatureLevelRaised();
             case NODE_PUT -> nodes.put(record.getNodePut().getId(), record.getNodePut());
             case NODE_REMOVED -> nodes.remove(record.getNodeRemoved());
-            case INDEX_PUT -> change(record.getIndexPut().getUuid(), table.with(record.getIndexPut()));
+            case INDEX_PUT -> change(record.getIndexPut().getUuid(), table.with(table.sharing(record.getIndexPut())));
             case SHARDS_PUT -> {
                 IndexMetadata shards = record.getShardsPut();
                 IndexMetadata index = Objects.requireNonNull(table.byUuid().get(shards.getUuid()));

@@ -47,6 +47,8 @@ public record FeatureGate(Map<String, Integer> levels) {
             // An older master ignores them.
             Map.entry("diagon.v1.RegisterRequest.position", 1),
             Map.entry("diagon.v1.HeartbeatRequest.position", 1),
+            Map.entry("diagon.v1.HeartbeatRequest.old_definition_bytes", 1),
+            Map.entry("diagon.v1.Node.native_memory_bytes", 1),
             Map.entry("diagon.v1.WatchStateRequest.position", 1),
             // Incarnations, and the owners of repositories.
             Map.entry("diagon.v1.ClusterStateMessage.lineage", 2),

@@ -6,6 +6,7 @@ import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.lifecycle.Split;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
@@ -15,13 +16,6 @@ import org.pcollections.TreePSet;
 /**
  * The indices of a cluster state with their routing. Immutable. A changed table shares its memory with the old one, so
  * a change takes logarithmic time.
- *
- * @param byName the indices that requests can name
- * @param unlisted by uuid: the targets of running splits, and the indices that splits have replaced
- * @param members the names of the indices of each alias and data stream
- * @param copiesByNode a relocating copy counts on its target
- * @param recovering the uuids of indices with an initializing copy or an unassigned primary
- * @param lackingReplicas the uuids of indices with an unassigned replica
  */
 public record IndexTable(
         TreePMap<String, IndexMetadata> byName,
@@ -31,7 +25,8 @@ public record IndexTable(
         TreePMap<String, TreePSet<String>> members,
         PMap<String, Integer> copiesByNode,
         TreePSet<String> recovering,
-        TreePSet<String> lackingReplicas) {
+        TreePSet<String> lackingReplicas)
+        implements Indices {
     static final IndexTable EMPTY = new IndexTable(
             TreePMap.empty(),
             TreePMap.empty(),
@@ -51,6 +46,22 @@ public record IndexTable(
             table = table.with(one);
         }
         return table;
+    }
+
+    /** An equal index with the unchanged parts of its version in this table. So old states cost little. */
+    IndexMetadata sharing(IndexMetadata index) {
+        IndexMetadata known = byUuid.get(index.getUuid());
+        if (known == null || known.equals(index)) {
+            return Objects.requireNonNullElse(known, index);
+        }
+        IndexMetadata.Builder shared = index.toBuilder();
+        if (index.hasMapping() && index.getMapping().equals(known.getMapping())) {
+            shared.setMapping(known.getMapping());
+        }
+        if (index.hasAnalysis() && index.getAnalysis().equals(known.getAnalysis())) {
+            shared.setAnalysis(known.getAnalysis());
+        }
+        return shared.build();
     }
 
     IndexTable with(IndexMetadata index) {

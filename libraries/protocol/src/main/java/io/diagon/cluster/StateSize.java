@@ -1,5 +1,6 @@
 package io.diagon.cluster;
 
+import com.google.common.base.Splitter;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
@@ -8,6 +9,7 @@ import io.diagon.memory.FairShare;
 import io.diagon.memory.Ledger;
 import io.diagon.memory.MessageHeap;
 import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.cluster.IndexRouting;
 import io.diagon.protocol.cluster.StoredCode;
 import io.diagon.protocol.shard.WorkloadUsage;
 import io.diagon.settings.IndexSettings;
@@ -15,25 +17,54 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The room that indices and stored objects take in the cluster state.
  *
  * @param bytes an estimate of the heap
+ * @param shardBytes an estimate of the memory that the copies take on data nodes without any document. Those of a
+ *     closed index stay open there
  * @param codeBytes of pipelines, scripts and functions
  */
-public record StateSize(long bytes, long openCopies, long codeBytes) {
-    public static final StateSize NONE = new StateSize(0, 0, 0);
+public record StateSize(long bytes, long openCopies, long shardBytes, long codeBytes) {
+    public static final StateSize NONE = new StateSize(0, 0, 0, 0);
     /** The items of the {@link Ledger} that the cluster state has. */
     public static final List<Ledger.Item> ITEMS =
-            List.of(Ledger.Item.SHARDS, Ledger.Item.STATE_BYTES, Ledger.Item.CODE_BYTES);
+            List.of(Ledger.Item.SHARDS, Ledger.Item.SHARD_BYTES, Ledger.Item.STATE_BYTES, Ledger.Item.CODE_BYTES);
 
-    /** The heap of a shard copy. */
+    /** The heap of a shard copy in the routing. */
     private static final int COPY_BYTES = 300;
+    /** The heap of an alias in the {@link IndexTable}. */
+    private static final int ALIAS_BYTES = 150;
+    /** The memory of an open copy without fields. */
+    private static final int EMPTY_SHARD_BYTES = 128 << 10;
+    /** Each engine compiles the definition of its index, into so many times its heap. */
+    private static final int COMPILED_FACTOR = 4;
 
     /** By identity. Most indices and objects stay the same from one state to the next. */
     private static final LoadingCache<Message, Long> HEAP =
-            CacheBuilder.newBuilder().weakKeys().build(CacheLoader.from(message -> MessageHeap.of(message)));
+            CacheBuilder.newBuilder().weakKeys().build(CacheLoader.from(StateSize::estimate));
+
+    /** The parts that the versions of an index share while they are equal. The first stands for all the rest. */
+    public static List<Message> partsOf(IndexMetadata index) {
+        return List.of(index, index.getMapping(), index.getAnalysis());
+    }
+
+    /** The heap of a message of the state. That of an index leaves out its other {@linkplain #partsOf parts}. */
+    public static long heapOf(Message part) {
+        return part instanceof IndexRouting routing
+                ? (long) routing.getShardsCount() * COPY_BYTES
+                : HEAP.getUnchecked(part);
+    }
+
+    private static long estimate(Message part) {
+        return part instanceof IndexMetadata index
+                ? MessageHeap.of(
+                                index.toBuilder().clearMapping().clearAnalysis().build())
+                        + (long) index.getAliasesCount() * ALIAS_BYTES
+                : MessageHeap.of(part);
+    }
 
     /** An idle shard counts without its replicas. */
     public static StateSize of(IndexMetadata index) {
@@ -44,18 +75,16 @@ public record StateSize(long bytes, long openCopies, long codeBytes) {
                                 .filter(upload -> upload.getMark().getIdle())
                                 .count();
         return new StateSize(
-                HEAP.getUnchecked(index) + copies * COPY_BYTES + definitionOfShards(index),
+                partsOf(index).stream().mapToLong(StateSize::heapOf).sum() + copies * COPY_BYTES,
                 index.getState() == IndexMetadata.State.OPEN ? copies : 0,
+                copies * (EMPTY_SHARD_BYTES + COMPILED_FACTOR * definitionOfEngine(index)),
                 0);
     }
 
     /** An object has no shards. */
     public static StateSize of(StoredObject object) {
-
         return new StateSize(
-                HEAP.getUnchecked(object.value()),
-                0,
-                object.value() instanceof StoredCode code ? code.getSerializedSize() : 0);
+                heapOf(object.value()), 0, 0, object.value() instanceof StoredCode code ? code.getSerializedSize() : 0);
     }
 
     /** The entries of all owners. Reads every index. */
@@ -85,6 +114,7 @@ public record StateSize(long bytes, long openCopies, long codeBytes) {
     public long amount(Ledger.Item item) {
         return switch (item) {
             case SHARDS -> openCopies;
+            case SHARD_BYTES -> shardBytes;
             case STATE_BYTES -> bytes;
             case CODE_BYTES -> codeBytes;
             default -> 0;
@@ -93,22 +123,27 @@ public record StateSize(long bytes, long openCopies, long codeBytes) {
 
     /** The sum of each item. */
     public StateSize plus(StateSize other) {
-        return new StateSize(bytes + other.bytes, openCopies + other.openCopies, codeBytes + other.codeBytes);
+        return new StateSize(
+                bytes + other.bytes,
+                openCopies + other.openCopies,
+                shardBytes + other.shardBytes,
+                codeBytes + other.codeBytes);
     }
 
     /** The change that a removal makes. */
     public StateSize negated() {
-        return new StateSize(-bytes, -openCopies, -codeBytes);
+        return new StateSize(-bytes, -openCopies, -shardBytes, -codeBytes);
     }
 
-    /**
-     * Each shard has the definition of its index in the memory of its engine. A quarter counts, since shards spread
-     * over the nodes.
-     */
-    private static long definitionOfShards(IndexMetadata index) {
-        return ((long) index.getMapping().getSerializedSize()
-                        + index.getAnalysis().getSerializedSize())
-                * (index.getNumberOfShards() - 1)
-                / 4;
+    /** An engine also gets the names of the aliases, and the default fields as a list. */
+    private static long definitionOfEngine(IndexMetadata index) {
+        String defaultFields = index.getSettingsOrDefault(IndexSettings.DEFAULT_FIELDS.name(), "");
+        return heapOf(index.getMapping())
+                + heapOf(index.getAnalysis())
+                + Stream.concat(
+                                index.getAliasesMap().keySet().stream(),
+                                Splitter.on(',').splitToStream(defaultFields))
+                        .mapToLong(name -> MessageHeap.OBJECT_BYTES + name.length())
+                        .sum();
     }
 }

@@ -11,10 +11,12 @@ import org.pcollections.TreePMap;
 
 /** The stored objects of a cluster state, by kind and name. Immutable; the states share the unchanged ones. */
 public record StoredObjects(TreePMap<String, TreePMap<String, StoredObject>> byKind) {
-    static StoredObjects of(ClusterStateMessage state) {
-        StoredObjects all = new StoredObjects(TreePMap.empty());
+    static final StoredObjects NONE = new StoredObjects(TreePMap.empty());
+
+    static StoredObjects of(ClusterStateMessage state, StoredObjects earlier) {
+        StoredObjects all = NONE;
         for (StoredObject object : StoredObject.allOf(state).toList()) {
-            all = all.with(object, true);
+            all = all.with(earlier.replacedBy(object).filter(object::equals).orElse(object), true);
         }
         return all;
     }

@@ -38,6 +38,7 @@ public final class Ledger {
         WRITE_BYTES,
         SPILL_BYTES,
         SHARDS,
+        SHARD_BYTES,
         STATE_BYTES,
         CODE_BYTES;
 

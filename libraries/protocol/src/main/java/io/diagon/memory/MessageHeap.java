@@ -13,7 +13,7 @@ import java.io.IOException;
 /** Estimates the heap of a parsed message. With many small values, that is twenty times its encoded size. */
 public final class MessageHeap {
     /** The headers of a text and its array, or the members that every message has. */
-    private static final int OBJECT_BYTES = 48;
+    public static final int OBJECT_BYTES = 48;
 
     private static final int MEMBER_BYTES = 3;
 

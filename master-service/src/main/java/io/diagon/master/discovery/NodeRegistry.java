@@ -62,7 +62,8 @@ public final class NodeRegistry {
             BooleanSupplier connected,
             List<LocalShard> shards,
             long diskTotal,
-            long diskFree) {}
+            long diskFree,
+            Map<String, Long> oldDefinitionBytes) {}
 
     public NodeRegistry(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
@@ -79,7 +80,8 @@ public final class NodeRegistry {
                         connected,
                         request.getShardsList(),
                         0,
-                        0));
+                        0,
+                        Map.of()));
     }
 
     /** @param connected tells at any later time whether the connection of the request is still open */
@@ -97,7 +99,8 @@ public final class NodeRegistry {
                         connected,
                         request.getShardsList(),
                         request.getDiskTotalBytes(),
-                        request.getDiskFreeBytes()));
+                        request.getDiskFreeBytes(),
+                        request.getOldDefinitionBytesMap()));
     }
 
     /** Forgets all heartbeats. Each of these nodes gets the full timeout from now on. */
@@ -117,7 +120,8 @@ public final class NodeRegistry {
         heartbeats.computeIfPresent(
                 nodeId,
                 (_, last) -> last.ephemeralId().isEmpty()
-                        ? new Heartbeat("", last.receivedNanos(), last.receivedNanos(), () -> false, List.of(), 0, 0)
+                        ? new Heartbeat(
+                                "", last.receivedNanos(), last.receivedNanos(), () -> false, List.of(), 0, 0, Map.of())
                         : last);
     }
 
@@ -127,7 +131,7 @@ public final class NodeRegistry {
     }
 
     private static Heartbeat noHeartbeat(long since) {
-        return new Heartbeat("", since, since, () -> true, List.of(), 0, 0);
+        return new Heartbeat("", since, since, () -> true, List.of(), 0, 0, Map.of());
     }
 
     /**
@@ -189,6 +193,16 @@ public final class NodeRegistry {
             primaries.forEach(shard -> areIdle.add(Uploads.isIdle(index, shard)));
         }
         return areIdle.equals(Set.of(true));
+    }
+
+    /** By owner: the most that one node holds of {@link io.diagon.cluster.OldDefinitions}. Returns a new map. */
+    public Map<String, Long> oldDefinitionBytes() {
+        Map<String, Long> most = new HashMap<>();
+        heartbeats
+                .values()
+                .forEach(last ->
+                        last.oldDefinitionBytes().forEach((owner, bytes) -> most.merge(owner, bytes, Math::max)));
+        return most;
     }
 
     /** The age of the oldest last heartbeat among these nodes, in nanoseconds; 0 if there is none. */

@@ -1,5 +1,6 @@
 package io.diagon.master.index;
 
+import com.google.common.collect.Maps;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.StateSize;
 import io.diagon.cluster.StoredObject;
@@ -24,9 +25,10 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Rejects changes that would make the cluster state too large: {@code cluster.max_state_size} and
- * {@code cluster.max_shards_per_node}. Every node holds the whole state, so one user could otherwise fill the heap of
- * all. Each owner gets a {@link FairShare}. A change that adds nothing passes even above a limit.
+ * Rejects changes that would make the cluster state too large: {@code cluster.max_state_size},
+ * {@code cluster.max_shards_per_node} and the memory of the data nodes. Every node holds the whole state, so one user
+ * could otherwise fill the heap of all. Each owner gets a {@link FairShare}. A change that adds nothing passes even
+ * above a limit.
  *
  * <p>The totals follow the changes of the state, so a check does not look at unchanged indices. Used by the thread of
  * the command queue.
@@ -34,7 +36,10 @@ import java.util.function.Supplier;
 public final class StateLimits {
     private static final long MAX_CODE_BYTES = 16 << 20;
     /** All indices without an owner have one share, when a user enlarges them. */
-    private static final String UNOWNED = "unowned";
+    public static final String UNOWNED = "unowned";
+    /** A data node has half of the memory of its engine for shards without documents, and at least this. */
+    private static final long MIN_SHARD_BYTES = 256 << 20;
+
     /** One record has them all. */
     private static final int MAX_REPOSITORIES = 1000;
 
@@ -80,12 +85,10 @@ public final class StateLimits {
      * @throws SearchException VALIDATION otherwise
      */
     public Decision check(ClusterState state, Decision decision, boolean isOfUser) {
-        count(state);
         AllocationSettings settings = AllocationSettings.of(state, configured.get());
         SettingChanges.check(state, settings, decision);
+        Map<String, StateSize> held = held(state);
         Map<String, StateSize> added = added(state, decision);
-        Map<String, StateSize> held = StateSize.ofObjects(state);
-        byOwner.forEach((owner, size) -> add(held, owner, size));
         if (isOfUser) {
             for (Map<String, StateSize> sums : List.of(held, added)) {
                 add(sums, UNOWNED, Objects.requireNonNullElse(sums.remove(FairShare.NO_USER), StateSize.NONE));
@@ -100,6 +103,12 @@ public final class StateLimits {
         if (dataNodes > 0 && !isExempt(decision, settings)) {
             require(Ledger.Item.SHARDS, maxCopies, held, added);
         }
+        if (dataNodes > 0) {
+            long memory = state.nodesWith(NodeRole.DATA).stream()
+                    .mapToLong(node -> Math.max(MIN_SHARD_BYTES, node.getNativeMemoryBytes() / 2))
+                    .sum();
+            require(Ledger.Item.SHARD_BYTES, memory, held, added);
+        }
         require(Ledger.Item.CODE_BYTES, MAX_CODE_BYTES, held, added);
         require(
                 Ledger.Item.STATE_BYTES,
@@ -107,6 +116,37 @@ public final class StateLimits {
                 held,
                 added);
         return decision;
+    }
+
+    /**
+     * Whether the heap of the nodes has room for the new versions of definitions. The old versions count for their
+     * owners as long as a node holds them. So there is some room beyond {@code cluster.max_state_size}.
+     *
+     * @param written the heap of the new versions, by owner
+     * @param old the same of the old ones
+     */
+    public boolean hasRoom(ClusterState state, Map<String, Long> written, Map<String, Long> old) {
+        Map<String, Long> current = Maps.transformValues(held(state), StateSize::bytes);
+        long limit = Math.max(
+                AllocationSettings.of(state, configured.get())
+                        .get(ClusterSettings.MAX_STATE_SIZE)
+                        .of(heapBytes),
+                current.values().stream().mapToLong(Long::longValue).sum());
+        FairShare share = new FairShare(() -> limit + heapBytes / 12);
+        List.of(current, old).forEach(sums -> sums.forEach((owner, bytes) -> share.add(holder(owner), bytes)));
+        return written.entrySet().stream().allMatch(own -> share.tryAcquire(holder(own.getKey()), own.getValue()));
+    }
+
+    private static String holder(String owner) {
+        return owner.isEmpty() ? UNOWNED : owner;
+    }
+
+    /** Returns a new map, by owner. */
+    private Map<String, StateSize> held(ClusterState state) {
+        count(state);
+        Map<String, StateSize> held = StateSize.ofObjects(state);
+        byOwner.forEach((owner, size) -> add(held, owner, size));
+        return held;
     }
 
     private static void require(
@@ -126,6 +166,9 @@ public final class StateLimits {
                     case SHARDS ->
                         exceeded(adds + "total shards, but this cluster currently has " + used + " maximum shards open"
                                 + rule);
+                    case SHARD_BYTES ->
+                        exceeded(adds + "bytes of shards and their mappings, but the data nodes currently have " + used
+                                + " bytes of them, with closed indices" + rule);
                     case CODE_BYTES ->
                         SearchException.invalid("pipelines, scripts and functions would have more than [" + limit
                                 + "] bytes together" + rule);

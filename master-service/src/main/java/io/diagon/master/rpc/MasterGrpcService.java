@@ -47,6 +47,7 @@ import io.diagon.protocol.cluster.ExplainAllocationRequest;
 import io.diagon.protocol.cluster.ExplainAllocationResponse;
 import io.diagon.protocol.cluster.HeartbeatRequest;
 import io.diagon.protocol.cluster.HeartbeatResponse;
+import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.MasterServiceGrpc;
 import io.diagon.protocol.cluster.MasterVersion;
 import io.diagon.protocol.cluster.Node;
@@ -69,6 +70,7 @@ import java.util.Base64;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
@@ -84,6 +86,9 @@ import org.slf4j.LoggerFactory;
 public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImplBase {
     private static final Logger LOG = LoggerFactory.getLogger(MasterGrpcService.class);
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(20);
+    /** Shorter than the attempt of a data node to add fields. */
+    private static final Duration ROOM_TIMEOUT = Duration.ofSeconds(8);
+
     private static final long MAX_WAIT_MILLIS = 60_000;
 
     /** Recoveries, snapshots and splits that have begun have to go on in a state that is too large. */
@@ -98,6 +103,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
             ClusterCommand.KindCase.REPORT_OPERATION);
 
     private final StateLimits limits;
+    private final UserCommands users;
     private final PublishedStates published;
     private final ReplicatedLog raft;
     private final CommandQueue queue;
@@ -131,6 +137,8 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
         this.allocator = allocator;
         this.limits =
                 new StateLimits(allocator::configured, Runtime.getRuntime().maxMemory());
+        this.users = new UserCommands(
+                limits, this::oldDefinitionBytes, Runtime.getRuntime().maxMemory(), ROOM_TIMEOUT);
         this.clock = clock;
     }
 
@@ -220,21 +228,9 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
                 duties.wake();
                 return answer;
             }
-            String source = command.getKindCase().name().toLowerCase(Locale.ROOT);
-            CheckedCommands checked = new CheckedCommands(
-                    (decider, timeout) -> queue.execute(source, decider, timeout),
-                    (seen, changed) -> CurrentUser.run(command.getOwner(), () -> checks.check(seen, changed)));
             ClusterState state;
             try {
-                Decider decider = decider(command);
-                state = checked.execute(
-                        UNLIMITED.contains(command.getKindCase())
-                                ? decider
-                                : before -> limits.check(
-                                        before,
-                                        Owners.assign(before, command, decider.decide(before)),
-                                        !command.getOwner().isEmpty()),
-                        COMMAND_TIMEOUT);
+                state = execute(command);
             } catch (SearchException failure) {
                 if (failure.code() != ErrorCode.STALE_PRIMARY && failure.code() != ErrorCode.UNAVAILABLE_SHARDS) {
                     throw failure;
@@ -248,6 +244,42 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
             duties.wake();
             return acknowledged(state).build();
         });
+    }
+
+    private ClusterState execute(ClusterCommand command) {
+        String source = command.getKindCase().name().toLowerCase(Locale.ROOT);
+        String user = userOf(command);
+        CheckedCommands checked = new CheckedCommands(
+                (decider, timeout) -> CurrentUser.call(user, () -> queue.execute(source, decider, timeout)),
+                (seen, changed) -> CurrentUser.run(command.getOwner(), () -> checks.check(seen, changed)));
+        Decider decider = decider(command);
+        if (UNLIMITED.contains(command.getKindCase())) {
+            return checked.execute(decider, COMMAND_TIMEOUT);
+        }
+        Decider limited =
+                state -> limits.check(state, Owners.assign(state, command, decider.decide(state)), !user.isEmpty());
+        return user.isEmpty()
+                ? checked.execute(limited, COMMAND_TIMEOUT)
+                : users.execute(user, command, limited, admitted -> checked.execute(admitted, COMMAND_TIMEOUT));
+    }
+
+    /** Empty for the work of nodes. The new fields of documents are a command of the owner of their index. */
+    private String userOf(ClusterCommand command) {
+        if (!command.getPutMapping().getDynamic() || !raft.isSecure()) {
+            return command.getOwner();
+        }
+        return raft.stateMachine()
+                .current()
+                .indexByUuid(command.getPutMapping().getIndexUuids(0))
+                .map(IndexMetadata::getOwner)
+                .filter(owner -> !owner.isEmpty())
+                .orElse(StateLimits.UNOWNED);
+    }
+
+    private Map<String, Long> oldDefinitionBytes() {
+        Map<String, Long> most = registry.oldDefinitionBytes();
+        raft.stateMachine().oldDefinitions().held().forEach((owner, bytes) -> most.merge(owner, bytes, Math::max));
+        return most;
     }
 
     /** Random values and the time are chosen here, so that deciders are pure functions. */

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ClusterStateBuilder;
+import io.diagon.cluster.OldDefinitions;
 import io.diagon.files.DurableFiles;
 import io.diagon.membership.FeatureLevelFile;
 import io.diagon.protocol.cluster.ClusterStateMessage;
@@ -21,6 +22,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -52,11 +54,15 @@ import org.jspecify.annotations.Nullable;
  * {@link StoredSecurityState} in one file. Thread-safe.
  */
 public final class ClusterStateMachine {
+    /** Of the log between two snapshots. Ratis counts only entries, and each may have a whole mapping. */
+    private static final long SNAPSHOT_EVERY_BYTES = 128 << 20;
+
     private volatile SimpleStateMachineStorage storage = new SimpleStateMachineStorage();
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private volatile ClusterState current = ClusterState.UNKNOWN;
     private volatile SecurityState security = SecurityState.getDefaultInstance();
+    private final OldDefinitions oldDefinitions = new OldDefinitions();
     private final LongAdder leadersSeen = new LongAdder();
     private volatile boolean stopping;
     private volatile RestoreMarker restored = RestoreMarker.NONE;
@@ -75,6 +81,11 @@ public final class ClusterStateMachine {
     /** At least as new as a cluster state that was read before. */
     public SecurityState security() {
         return security;
+    }
+
+    /** Those of the states before the current one. */
+    public OldDefinitions oldDefinitions() {
+        return oldDefinitions;
     }
 
     /** The state after the last applied entry. */
@@ -155,6 +166,7 @@ public final class ClusterStateMachine {
         private final FeatureLevelFile featureLevel;
         private final Runnable onLogFailure;
         private volatile @Nullable RaftStorageDirectory directory;
+        private final AtomicLong bytesSinceSnapshot = new AtomicLong();
 
         Applier(FeatureLevelFile featureLevel, Runnable onLogFailure) {
             this.featureLevel = featureLevel;
@@ -245,6 +257,7 @@ public final class ClusterStateMachine {
                 last = getLastAppliedTermIndex();
                 users = security;
                 state = current;
+                bytesSinceSnapshot.set(0);
             } finally {
                 lock.unlock();
             }
@@ -282,7 +295,7 @@ public final class ClusterStateMachine {
             LogEntryProto entry = transaction.getLogEntry();
             try {
                 RecordBatch batch = RecordBatch.parseFrom(
-                        entry.getStateMachineLogEntry().getLogData().toByteArray());
+                        entry.getStateMachineLogEntry().getLogData().asReadOnlyByteBuffer());
                 lock.lock();
                 try {
                     for (ClusterRecord record : batch.getRecordsList()) {
@@ -300,7 +313,9 @@ public final class ClusterStateMachine {
                 } finally {
                     lock.unlock();
                 }
-                if (batch.getRecordsList().stream().anyMatch(ClusterRecord::hasSecurityChanged)) {
+                if (bytesSinceSnapshot.addAndGet(entry.getSerializedSize()) > SNAPSHOT_EVERY_BYTES
+                        || batch.getRecordsList().stream().anyMatch(ClusterRecord::hasSecurityChanged)) {
+                    bytesSinceSnapshot.set(0);
                     requestSnapshot();
                 }
                 return CompletableFuture.completedFuture(Message.EMPTY);
@@ -338,6 +353,7 @@ public final class ClusterStateMachine {
         lock.lock();
         try {
             current = state;
+            oldDefinitions.follow(state);
             changed.signalAll();
         } finally {
             lock.unlock();

@@ -30,7 +30,7 @@ import org.apache.ratis.protocol.SetConfigurationRequest;
 import org.apache.ratis.protocol.TransferLeadershipRequest;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
+import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -257,7 +257,8 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
                     + batch.getSerializedSize() + "], limit [" + MAX_ENTRY_BYTES + "]");
         }
         RaftClientRequest request = request(
-                RaftClientRequest.writeRequestType(), Message.valueOf(ByteString.copyFrom(batch.toByteArray())));
+                RaftClientRequest.writeRequestType(),
+                Message.valueOf(UnsafeByteOperations.unsafeWrap(batch.toByteArray())));
         try {
             RaftClientReply reply = submit(request).get(timeout.toMillis(), TimeUnit.MILLISECONDS);
             if (!reply.isSuccess()) {

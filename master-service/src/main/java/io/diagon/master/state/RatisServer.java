@@ -138,6 +138,8 @@ final class RatisServer implements AutoCloseable {
         RaftServerConfigKeys.Snapshot.setAutoTriggerThreshold(properties, snapshotEvery);
         RaftServerConfigKeys.Snapshot.setRetentionFileNum(properties, 2);
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
+        // By default, Ratis keeps up to 1,024 entries despite a snapshot, and large ones would fill the disk.
+        RaftServerConfigKeys.Log.setPurgeGap(properties, 32);
         // The open segment and the cached ones are on the heap, with the records of deleted indices.
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf("1MB"));
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("1MB"));

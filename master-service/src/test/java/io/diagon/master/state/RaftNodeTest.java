@@ -7,11 +7,13 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.master.discovery.Membership;
 import io.diagon.master.state.Decision.Decider;
+import io.diagon.memory.CurrentUser;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.record.RecordBatch;
 import io.diagon.protocol.security.SecurityChange;
 import io.diagon.protocol.security.SecurityResource;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.ServerSocket;
@@ -84,6 +86,51 @@ class RaftNodeTest {
             CompletableFuture.allOf(first, second).join();
             assertThat(queue.pendingTasks()).isEmpty();
         }
+    }
+
+    @Test
+    void nodesGoFirstAndUsersTakeTurns() throws Exception {
+        RaftNode leader = leader(List.of(start("m0", peers(1))));
+        CompletableFuture<Decision> first = new CompletableFuture<>();
+        List<String> order = new ArrayList<>();
+        try (CommandQueue queue = new CommandQueue(leader, new SimpleMeterRegistry())) {
+            var _ = CurrentUser.call("ann", () -> queue.submit("first", _ -> first.join()));
+            await(() -> queue.pendingTasks().getFirst().getExecuting());
+            assertThatThrownBy(() -> queue.execute("late", _ -> Decision.NOTHING, Duration.ZERO))
+                    .hasMessageContaining("within");
+            assertThat(queue.pending()).isZero();
+
+            var all = Stream.of("ann", "ann", "bob", "")
+                    .map(user -> CurrentUser.call(
+                            user,
+                            () -> queue.submit("next", _ -> {
+                                order.add(user);
+                                return Decision.NOTHING;
+                            })))
+                    .toList();
+            first.complete(Decision.NOTHING);
+            all.forEach(CompletableFuture::join);
+        }
+        assertThat(order).containsExactly("", "bob", "ann", "ann");
+    }
+
+    @Test
+    void largeChangesDoNotFillTheDisk() throws Exception {
+        RaftNode leader = leader(List.of(start("m0", peers(1))));
+        Node large = Node.newBuilder().setId("n").setName("x".repeat(3 << 20)).build();
+        try (CommandQueue queue = new CommandQueue(leader, new SimpleMeterRegistry())) {
+            for (int i = 0; i < 45; i++) {
+                queue.execute("test", _ -> Decision.of(Decision.put(large)), LONG);
+            }
+        }
+        await(() -> bytesIn(directory.toFile()) < 64 << 20);
+    }
+
+    private static long bytesIn(File file) {
+        File[] children = file.listFiles();
+        return children == null
+                ? file.length()
+                : Stream.of(children).mapToLong(RaftNodeTest::bytesIn).sum();
     }
 
     @Test

@@ -254,7 +254,7 @@ public record Access(
         if (index == null || !index.getUuid().equals(shard.getIndexUuid())) {
             throw SearchException.noSuchIndex(shard.getIndexName());
         }
-        return user.privileges().restriction(state, index).now();
+        return user.privileges().restriction(index).now();
     }
 
     /** Refuses a feature that would count hidden documents. */

@@ -80,16 +80,14 @@ record IndexRules(List<String> queries, List<SourceFilter> fields, List<String> 
         return Stream.concat(one.stream(), other.stream()).distinct().toList();
     }
 
-    private boolean hasFieldRules() {
+    boolean hasFieldRules() {
         return !fields.isEmpty() || !masked.isEmpty();
     }
 
     IndexMetadata withVisibleFields(IndexMetadata index) {
-        return hasFieldRules()
-                ? index.toBuilder()
-                        .setMapping(VisibleFields.of(index.getMapping(), fields, masked))
-                        .build()
-                : index;
+        return index.toBuilder()
+                .setMapping(VisibleFields.of(index.getMapping(), fields, masked))
+                .build();
     }
 
     Restriction compile(IndexMapping mapping, ByteString maskingKey) {

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.core.access;
 
+import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
@@ -9,7 +10,6 @@ import io.diagon.coordinator.core.access.resources.SecuritySnapshot;
 import io.diagon.coordinator.core.access.resources.Tenancy;
 import io.diagon.coordinator.core.access.resources.UserVariables;
 import io.diagon.protocol.cluster.IndexMetadata;
-import java.lang.ref.SoftReference;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumSet;
@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -60,10 +61,6 @@ public final class Privileges {
         }
     }
 
-    /** What was computed from one cluster state. */
-    private record Derived(
-            ClusterState state, Map<Action, ClusterState> views, Map<String, IndexRules.Restriction> restrictions) {}
-
     private final Set<Action> cluster;
     private final List<Grant> grants;
     private final Tenants tenants;
@@ -76,8 +73,10 @@ public final class Privileges {
     private final Set<Action> everywhere = EnumSet.noneOf(Action.class);
     private final Set<Action> unrestricted = EnumSet.noneOf(Action.class);
 
-    /** Soft, because many idle users would otherwise hold as many old cluster states. */
-    private volatile SoftReference<@Nullable Derived> derived = new SoftReference<>(null);
+    /** By the identity of an index, so all cluster states with this version of it share them. */
+    private final Map<IndexMetadata, IndexMetadata> withVisibleFields = newCache();
+
+    private final Map<IndexMetadata, IndexRules.Restriction> restrictions = newCache();
 
     private Privileges(Set<Action> cluster, List<Grant> grants, Tenants tenants, ByteString maskingKey) {
         this(cluster, grants, tenants, maskingKey, null);
@@ -234,30 +233,41 @@ public final class Privileges {
 
     /** The state with only the indices on which the action is permitted, and with only their visible fields. */
     ClusterState view(ClusterState state, Action action) {
-        return isUnrestricted(action)
-                ? state
-                : derivedFrom(state)
-                        .views
-                        .computeIfAbsent(
-                                action,
-                                _ -> state.withIndices(state.indices().values().stream()
-                                        .filter(index -> permits(action, index))
-                                        .map(index -> rules(index).withVisibleFields(index))
-                                        .toList()));
+        if (isUnrestricted(action)) {
+            return state;
+        }
+        Map<Action, ClusterState> views = state.derived().get(this, ConcurrentHashMap::new);
+        return views.computeIfAbsent(
+                action,
+                _ -> state.withOnly(state.indices().values().stream()
+                        .filter(index -> permits(action, index))
+                        .map(this::withVisibleFields)));
     }
 
-    IndexRules.Restriction restriction(ClusterState state, IndexMetadata index) {
-        return derivedFrom(state)
-                .restrictions
-                .computeIfAbsent(index.getUuid(), _ -> rules(index).compile(index.getMapping(), maskingKey));
+    private IndexMetadata withVisibleFields(IndexMetadata index) {
+        IndexRules rules = rules(index);
+        return rules.hasFieldRules() ? cached(withVisibleFields, index, rules::withVisibleFields) : index;
     }
 
-    @SuppressWarnings("ReferenceEquality") // a state is an immutable object
-    private Derived derivedFrom(ClusterState state) {
-        Derived known = derived.get();
-        if (known == null || known.state != state) {
-            known = new Derived(state, new ConcurrentHashMap<>(), new ConcurrentHashMap<>());
-            derived = new SoftReference<>(known);
+    IndexRules.Restriction restriction(IndexMetadata index) {
+        return cached(restrictions, index, _ -> rules(index).compile(index.getMapping(), maskingKey));
+    }
+
+    private static <T> Map<IndexMetadata, T> newCache() {
+        return CacheBuilder.newBuilder()
+                .concurrencyLevel(1)
+                .weakKeys()
+                .softValues()
+                .<IndexMetadata, T>build()
+                .asMap();
+    }
+
+    /** Computes without the lock of the cache. */
+    private static <T> T cached(Map<IndexMetadata, T> cache, IndexMetadata index, Function<IndexMetadata, T> compute) {
+        T known = cache.get(index);
+        if (known == null) {
+            known = compute.apply(index);
+            cache.put(index, known);
         }
         return known;
     }

@@ -100,7 +100,7 @@ final class VisibleFields {
             String name = prefix + field.getName();
             List<FieldMapping> properties = prune(name + '.', field.getPropertiesList());
             if (!isHidden(name) && !isHidden(field.getAliasPath()) && (passes(name) || !properties.isEmpty())) {
-                kept.add(field.toBuilder()
+                FieldMapping pruned = field.toBuilder()
                         .clearProperties()
                         .addAllProperties(properties)
                         .clearFields()
@@ -109,7 +109,8 @@ final class VisibleFields {
                         .addAllCopyTo(field.getCopyToList().stream()
                                 .filter(target -> !isHidden(target))
                                 .toList())
-                        .build());
+                        .build();
+                kept.add(pruned.equals(field) ? field : pruned); // each restricted user has a result
             }
         }
         return kept;

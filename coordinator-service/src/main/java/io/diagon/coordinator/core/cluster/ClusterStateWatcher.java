@@ -1,6 +1,7 @@
 package io.diagon.coordinator.core.cluster;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.OldDefinitions;
 import io.diagon.cluster.Uploads;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -47,6 +48,7 @@ public final class ClusterStateWatcher implements AutoCloseable {
     private final Condition changed = lock.newCondition();
     private final ReentrantLock refreshing = new ReentrantLock();
     private final Thread poller;
+    private final OldDefinitions oldDefinitions = new OldDefinitions();
     private volatile ClusterState current = ClusterState.UNKNOWN;
     private volatile boolean closed;
     private volatile boolean connected;
@@ -77,6 +79,10 @@ public final class ClusterStateWatcher implements AutoCloseable {
     /** Never blocks. {@link ClusterState#UNKNOWN} until the first state arrives. */
     public ClusterState current() {
         return current;
+    }
+
+    OldDefinitions oldDefinitions() {
+        return oldDefinitions;
     }
 
     /** Whether a master answered the last poll. */
@@ -230,6 +236,7 @@ public final class ClusterStateWatcher implements AutoCloseable {
                 return;
             }
             current = next;
+            oldDefinitions.follow(next);
             logNodes(previous, next);
             listeners.forEach(listener -> listener.accept(next));
             changed.signalAll();

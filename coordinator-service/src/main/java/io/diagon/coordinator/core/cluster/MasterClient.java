@@ -12,6 +12,7 @@ import io.diagon.memory.RequestScope;
 import io.diagon.memory.Sender;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.CommandResponse;
+import io.diagon.protocol.cluster.HeartbeatRequest;
 import io.diagon.protocol.cluster.MasterServiceGrpc.MasterServiceBlockingStub;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.PendingTask;
@@ -48,6 +49,11 @@ public final class MasterClient implements AutoCloseable {
 
     LeaderClient leader() {
         return leader;
+    }
+
+    HeartbeatRequest.Builder report() {
+        return HeartbeatRequest.newBuilder()
+                .putAllOldDefinitionBytes(watcher.oldDefinitions().held());
     }
 
     /** A long poll does not notice that its master is gone with its host. Heartbeats do, and call this. */

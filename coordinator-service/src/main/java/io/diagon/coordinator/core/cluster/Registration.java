@@ -4,7 +4,6 @@ import io.diagon.cluster.FeatureLevels;
 import io.diagon.error.SearchException;
 import io.diagon.membership.Membership;
 import io.diagon.protocol.cluster.ClusterCommand;
-import io.diagon.protocol.cluster.HeartbeatRequest;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import java.time.Duration;
@@ -52,7 +51,7 @@ public final class Registration implements AutoCloseable {
                 .addRoles(NodeRole.COORDINATOR)
                 .putAllAttributes(attributes)
                 .build();
-        Membership started = new Membership(master.leader(), () -> node, HeartbeatRequest::newBuilder, interval);
+        Membership started = new Membership(master.leader(), () -> node, master::report, interval);
         started.onStaleState(master::refreshInBackground);
         started.start();
         membership = started;

@@ -1,6 +1,7 @@
 package io.diagon.datanode.lifecycle.cluster;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.OldDefinitions;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.time.Duration;
@@ -10,6 +11,7 @@ import java.util.function.Predicate;
 public final class AppliedState {
     private static final Duration VERSION_WAIT = Duration.ofSeconds(5);
 
+    private final OldDefinitions oldDefinitions = new OldDefinitions();
     private ClusterState current = ClusterState.UNKNOWN;
     private volatile boolean isStored = true;
 
@@ -22,7 +24,13 @@ public final class AppliedState {
     public synchronized void set(ClusterState state) {
         assert !current.known() || state.replaces(current);
         current = state;
+        oldDefinitions.follow(state);
         notifyAll();
+    }
+
+    /** Those of the states before the current one. */
+    public OldDefinitions oldDefinitions() {
+        return oldDefinitions;
     }
 
     /** False from a failed write of the {@link StateFile} to the next successful one. */

@@ -1,0 +1,66 @@
+package io.diagon.master.rpc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.protobuf.ByteString;
+import io.diagon.cluster.ClusterState;
+import io.diagon.master.index.StateLimits;
+import io.diagon.master.state.Decision;
+import io.diagon.protocol.cluster.ClusterCommand;
+import io.diagon.protocol.cluster.IndexMetadata;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class UserCommandsTest {
+    private static final int HEAP = 3 << 20;
+    private static final ClusterCommand SMALL = ClusterCommand.getDefaultInstance();
+
+    private final Map<String, Long> old = new HashMap<>();
+    private final UserCommands commands =
+            new UserCommands(new StateLimits(Map::of, HEAP), () -> new HashMap<>(old), HEAP, Duration.ZERO);
+    private ClusterState state = ClusterState.UNKNOWN;
+
+    private static IndexMetadata index(String owner, int bytes) {
+        IndexMetadata.Builder index =
+                IndexMetadata.newBuilder().setName(owner).setUuid(owner).setOwner(owner);
+        index.getMappingBuilder().setMeta(ByteString.copyFrom(new byte[bytes]));
+        return index.build();
+    }
+
+    private void execute(String user, Decision decision) {
+        state = commands.execute(
+                user, SMALL, _ -> decision, decider -> decider.decide(state).applyTo(state));
+    }
+
+    @Test
+    void oldDefinitionsStopOnlyTheChangesOfTheirOwner() {
+        execute("ann", Decision.of(Decision.put(index("ann", 10))));
+        old.put("ann", 830_000L);
+
+        assertThatThrownBy(() -> execute("ann", Decision.of(Decision.put(index("ann", 20_000)))))
+                .hasMessageContaining("earlier versions");
+        execute("bob", Decision.of(Decision.put(index("bob", 20_000))));
+        execute("ann", Decision.of(Decision.remove(index("ann", 10))));
+        assertThat(state.indices()).containsOnlyKeys("bob");
+    }
+
+    @Test
+    void oneChangeTakesOnlyAPartOfTheHeap() {
+        assertThatThrownBy(() -> execute("ann", Decision.of(Decision.put(index("ann", HEAP / 10)))))
+                .hasMessageContaining("too large for the heap");
+    }
+
+    @Test
+    void thePendingCommandsOfOneUserLeaveRoomForAnother() {
+        ClusterCommand large =
+                ClusterCommand.newBuilder().setClusterUuid("x".repeat(130_000)).build();
+        var _ = commands.execute("ann", large, _ -> Decision.NOTHING, decider -> {
+            assertThatThrownBy(() -> execute("ann", Decision.NOTHING)).hasMessageContaining("only a share");
+            execute("bob", Decision.NOTHING);
+            return decider.decide(state).applyTo(state);
+        });
+    }
+}
