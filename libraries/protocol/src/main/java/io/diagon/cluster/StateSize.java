@@ -37,8 +37,8 @@ public record StateSize(long bytes, long openCopies, long shardBytes, long codeB
     private static final int COPY_BYTES = 300;
     /** The heap of an alias in the {@link IndexTable}. */
     private static final int ALIAS_BYTES = 150;
-    /** The memory of an open copy without fields. */
-    private static final int EMPTY_SHARD_BYTES = 128 << 10;
+    /** The memory of a copy without fields. Open indices have a limit on the number of their copies instead. */
+    private static final int CLOSED_COPY_BYTES = 128 << 10;
     /** Each engine compiles the definition of its index, into so many times its heap. */
     private static final int COMPILED_FACTOR = 4;
 
@@ -74,10 +74,11 @@ public record StateSize(long bytes, long openCopies, long shardBytes, long codeB
                         * index.getUploadsMap().values().stream()
                                 .filter(upload -> upload.getMark().getIdle())
                                 .count();
+        boolean isOpen = index.getState() == IndexMetadata.State.OPEN;
         return new StateSize(
                 partsOf(index).stream().mapToLong(StateSize::heapOf).sum() + copies * COPY_BYTES,
-                index.getState() == IndexMetadata.State.OPEN ? copies : 0,
-                copies * (EMPTY_SHARD_BYTES + COMPILED_FACTOR * definitionOfEngine(index)),
+                isOpen ? copies : 0,
+                copies * ((isOpen ? 0 : CLOSED_COPY_BYTES) + COMPILED_FACTOR * definitionOfEngine(index)),
                 0);
     }
 

@@ -135,6 +135,12 @@ public final class ClusterSettings {
             "1000",
             ValueType.integer(1),
             "the copies of open indices, assigned or not, may be this many times the data nodes");
+    public static final Setting<HeapLimit> MAX_SHARD_MEMORY = ALL.dynamic(
+            "cluster.max_shard_memory_per_node",
+            "50%",
+            HeapLimit::parse,
+            "the memory for the mappings of all copies, and for closed indices; at least 256 MB. A percentage refers "
+                    + "to `diagon.native-memory.limit-bytes`");
     public static final Setting<HeapLimit> MAX_STATE_SIZE = ALL.dynamic(
             "cluster.max_state_size",
             "25%",

@@ -15,6 +15,7 @@ public final class SettingLevels {
                     List.of(
                             ClusterSettings.PHASE_TOOK,
                             ClusterSettings.REQUEST_TIMEOUT,
+                            ClusterSettings.MAX_SHARD_MEMORY,
                             IndexSettings.MAX_POINT_IN_TIME_SLICES,
                             IndexSettings.ALLOWS_UNMAPPED_FIELDS,
                             IndexSettings.PRIMARIES_PER_NODE))

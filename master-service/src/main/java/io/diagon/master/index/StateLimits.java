@@ -2,6 +2,7 @@ package io.diagon.master.index;
 
 import com.google.common.collect.Maps;
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.FeatureLevels;
 import io.diagon.cluster.StateSize;
 import io.diagon.cluster.StoredObject;
 import io.diagon.error.ErrorCode;
@@ -14,6 +15,7 @@ import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.record.ClusterRecord;
 import io.diagon.settings.ClusterSettings;
+import io.diagon.settings.HeapLimit;
 import io.diagon.settings.ShardRuleSettings;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -26,7 +28,7 @@ import java.util.function.Supplier;
 
 /**
  * Rejects changes that would make the cluster state too large: {@code cluster.max_state_size},
- * {@code cluster.max_shards_per_node} and the memory of the data nodes. Every node holds the whole state, so one user
+ * {@code cluster.max_shards_per_node} and {@code cluster.max_shard_memory_per_node}. Every node holds the whole state, so one user
  * could otherwise fill the heap of all. Each owner gets a {@link FairShare}. A change that adds nothing passes even
  * above a limit.
  *
@@ -37,7 +39,7 @@ public final class StateLimits {
     private static final long MAX_CODE_BYTES = 16 << 20;
     /** All indices without an owner have one share, when a user enlarges them. */
     public static final String UNOWNED = "unowned";
-    /** A data node has half of the memory of its engine for shards without documents, and at least this. */
+    /** Each data node has at least this much for shards without documents. */
     private static final long MIN_SHARD_BYTES = 256 << 20;
 
     /** One record has them all. */
@@ -103,9 +105,11 @@ public final class StateLimits {
         if (dataNodes > 0 && !isExempt(decision, settings)) {
             require(Ledger.Item.SHARDS, maxCopies, held, added);
         }
-        if (dataNodes > 0) {
+        // Nodes of 1.0 do not tell their memory, and the setting needs a finished upgrade.
+        if (dataNodes > 0 && state.featureLevel() >= FeatureLevels.VERSION_1_1) {
+            HeapLimit ofNode = settings.get(ClusterSettings.MAX_SHARD_MEMORY);
             long memory = state.nodesWith(NodeRole.DATA).stream()
-                    .mapToLong(node -> Math.max(MIN_SHARD_BYTES, node.getNativeMemoryBytes() / 2))
+                    .mapToLong(node -> Math.max(MIN_SHARD_BYTES, ofNode.of(node.getNativeMemoryBytes())))
                     .sum();
             require(Ledger.Item.SHARD_BYTES, memory, held, added);
         }
@@ -168,7 +172,7 @@ public final class StateLimits {
                                 + rule);
                     case SHARD_BYTES ->
                         exceeded(adds + "bytes of shards and their mappings, but the data nodes currently have " + used
-                                + " bytes of them, with closed indices" + rule);
+                                + " bytes of [" + ClusterSettings.MAX_SHARD_MEMORY.name() + "], with closed indices" + rule);
                     case CODE_BYTES ->
                         SearchException.invalid("pipelines, scripts and functions would have more than [" + limit
                                 + "] bytes together" + rule);

@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
 
 class ShardMemoryTest {
     private static void check(IndexMetadata.Builder index) {
-        ClusterStateMessage.Builder cluster = ClusterStateMessage.newBuilder().setFeatureLevel(2);
+        check(index, ClusterStateMessage.newBuilder().setFeatureLevel(2));
+    }
+
+    private static void check(IndexMetadata.Builder index, ClusterStateMessage.Builder cluster) {
         cluster.addNodesBuilder().setId("n").addRoles(NodeRole.DATA);
         var _ = new StateLimits(Map::of, 1 << 30)
                 .check(
@@ -30,6 +33,12 @@ class ShardMemoryTest {
         check(index.setNumberOfShards(100));
         assertThatThrownBy(() -> check(index.setNumberOfShards(1000)))
                 .hasMessageContaining("shards and their mappings");
+        check(index, ClusterStateMessage.newBuilder().setFeatureLevel(1));
+        check(
+                index,
+                ClusterStateMessage.newBuilder()
+                        .setFeatureLevel(2)
+                        .putPersistentSettings("cluster.max_shard_memory_per_node", "4gb"));
     }
 
     @Test
