@@ -10,6 +10,7 @@ import io.diagon.datanode.storage.shard.NativeEngines;
 import io.diagon.engine.NativeShardEngine;
 import io.diagon.engine.NativeTexts;
 import io.diagon.kubernetes.DynamicSettings;
+import io.diagon.memory.HeapGuard;
 import io.diagon.metrics.ServiceCollector;
 import io.diagon.metrics.WorkerMetrics;
 import io.diagon.tls.NodeChannels;
@@ -93,6 +94,8 @@ class DataNodeConfiguration {
     private static void useWorkers(DataNodeProperties properties, DataNode node, MeterRegistry meters) {
         Supervisor workers = NativeTexts.WORKER.useProcesses(properties.worker().heapBytes(), node.ledger());
         new WorkerMetrics(workers).bindTo(meters);
+        HeapGuard.enable();
+        workers.limitMemory(properties.nativeMemory().processLimit(0) / 9 * 10); // that limit is 90 % of all
         if (properties.engine() == DataNodeProperties.Engine.NATIVE) {
             workers.onMemoryChange(bytes -> NativeShardEngine.limitMemory(
                     properties.limits().nativeMemoryBytes(),

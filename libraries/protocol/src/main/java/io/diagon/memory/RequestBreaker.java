@@ -48,6 +48,16 @@ public final class RequestBreaker {
                             + (wanted > most || user.isEmpty() ? "" : "one user's share of ") + "the limit of [" + most
                             + "/" + HumanReadable.bytes(most) + "]");
         }
+        long held = user.isEmpty() ? share.used() : share.heldBy(user);
+        if (held / HeapGuard.STEP_BYTES > (held - bytes) / HeapGuard.STEP_BYTES) {
+            try {
+                HeapGuard.require(bytes, label);
+            } catch (SearchException full) {
+                release(user, bytes);
+                tripped.increment();
+                throw full;
+            }
+        }
     }
 
     void release(String user, long bytes) {

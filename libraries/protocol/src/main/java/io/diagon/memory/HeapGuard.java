@@ -1,0 +1,109 @@
+package io.diagon.memory;
+
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import java.lang.management.ManagementFactory;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Refuses large allocations while the heap is really full, like the parent breaker of OpenSearch. Accounts share the
+ * heap fairly, but they only estimate, and do not know of each other. Only a data node enables it. Thread-safe.
+ */
+public final class HeapGuard {
+    /** Callers check after this many bytes. So a user who holds less always passes. */
+    public static final int STEP_BYTES = 256 << 10;
+
+    /** Below this, the rest of the used heap is young. The JVM collects that in time. */
+    private static final double OLD_SHARE = 0.6;
+
+    private static final double COLLECT_SHARE = 0.85;
+    private static final double REFUSE_SHARE = 0.75;
+
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+    /** Writes that fill the heap end within about this many pauses. */
+    private static final int MAX_PAUSES = 120;
+
+    private static volatile @Nullable HeapGuard ofProcess;
+
+    private final long maxBytes;
+    private final LongSupplier usedBytes;
+    private final LongSupplier oldBytes;
+    private final Runnable collect;
+    private final AtomicLong collections = new AtomicLong();
+    /** After the last collection, with the bytes that it has allowed. */
+    private long liveBytes;
+
+    private long nextNanos = System.nanoTime();
+
+    HeapGuard(long maxBytes, LongSupplier usedBytes, LongSupplier oldBytes, Runnable collect) {
+        this.maxBytes = maxBytes;
+        this.usedBytes = usedBytes;
+        this.oldBytes = oldBytes;
+        this.collect = collect;
+    }
+
+    /** Guards the heap of this process from now on. */
+    public static void enable() {
+        Runtime jvm = Runtime.getRuntime();
+        LongSupplier used = () -> jvm.totalMemory() - jvm.freeMemory();
+        LongSupplier old = ManagementFactory.getMemoryPoolMXBeans().stream()
+                .filter(pool -> pool.isUsageThresholdSupported() && pool.isCollectionUsageThresholdSupported())
+                .findFirst()
+                .<LongSupplier>map(pool -> () -> pool.getUsage().getUsed())
+                .orElse(used);
+        ofProcess = new HeapGuard(jvm.maxMemory(), used, old, System::gc);
+    }
+
+    /** Fails with CIRCUIT_BREAKING if the heap has no room for these bytes. Reserves nothing. */
+    public static void require(long bytes, String label) {
+        HeapGuard guard = ofProcess;
+        if (guard != null && !guard.hasRoom(bytes)) {
+            throw new SearchException(
+                    ErrorCode.CIRCUIT_BREAKING,
+                    "[parent] Data too large, the heap has no room for [" + label + "] with [" + bytes + "] bytes");
+        }
+    }
+
+    /** For work that must not fail, such as a replay. It waits for room if the array is larger than a usual batch. */
+    public static byte[] newArray(int length) {
+        HeapGuard guard = length > 16 * STEP_BYTES ? ofProcess : null;
+        for (int pauses = 0; guard != null && pauses < MAX_PAUSES; pauses++) {
+            synchronized (guard) {
+                if (guard.hasRoom(length)) {
+                    return new byte[length];
+                }
+            }
+            Uninterruptibles.sleepUninterruptibly(PAUSE);
+        }
+        return new byte[length];
+    }
+
+    /**
+     * Only a collection tells garbage from live objects. The JVM would soon need one too. Callers that wait together
+     * share it, and collections take half of the time at most.
+     */
+    boolean hasRoom(long bytes) {
+        if (usedBytes.getAsLong() + bytes <= COLLECT_SHARE * maxBytes
+                || oldBytes.getAsLong() + bytes <= OLD_SHARE * maxBytes) {
+            return true;
+        }
+        long seen = collections.get();
+        synchronized (this) {
+            if (collections.get() == seen) {
+                Uninterruptibles.sleepUninterruptibly(Duration.ofNanos(nextNanos - System.nanoTime()));
+                long start = System.nanoTime();
+                collect.run();
+                liveBytes = usedBytes.getAsLong();
+                nextNanos = 2 * System.nanoTime() - start;
+                collections.incrementAndGet();
+            }
+            boolean fits = liveBytes + bytes <= REFUSE_SHARE * maxBytes;
+            liveBytes += fits ? bytes : 0;
+            return fits;
+        }
+    }
+}
