@@ -19,6 +19,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.opensearch.common.time.DateFormatter;
 import org.opensearch.common.time.DateFormatters;
@@ -41,12 +42,15 @@ public final class DateFormat {
     private static final int MAX_LENGTH = 1000;
 
     private static final int MAX_LOCALE_LENGTH = 100;
-    /** Of the patterns in the cache. Three characters can be a formatter, which takes a kilobyte. */
-    private static final int MAX_CACHED_LENGTH = 16 << 10;
+    /** Of all patterns in the cache. Each character may take some hundred bytes. */
+    private static final int MAX_CACHED_LENGTH = 16 * MAX_LENGTH;
+    /** No format writes a longer date. Each attempt to parse a text copies it. */
+    private static final int MAX_TEXT_LENGTH = 16 * MAX_LENGTH;
 
     private record Key(String patterns, String locale) {}
 
     private static final Map<Key, DateFormat> CACHE = new ConcurrentHashMap<>();
+    private static final AtomicInteger CACHED_LENGTH = new AtomicInteger();
 
     private final String patterns;
     private final Locale locale;
@@ -56,7 +60,7 @@ public final class DateFormat {
 
     private DateFormat(String patterns, Locale locale) {
         this.patterns = patterns;
-        this.locale = locale.equals(Locale.ROOT) ? ROOT : locale;
+        this.locale = locale.equals(Locale.ROOT) ? ROOT : Locales.nearestUsable(locale);
         this.writesIso = (patterns + "||").startsWith("strict_date_optional_time||");
         if (!patterns.equals(DEFAULT)) {
             var _ = formatter();
@@ -78,10 +82,8 @@ public final class DateFormat {
         if (format == null) {
             RequestScope.current().spend((long) key.patterns.length() << 10);
             format = new DateFormat(key.patterns, locale.isEmpty() ? Locale.ROOT : locale(locale));
-            int cached = CACHE.keySet().stream()
-                    .mapToInt(each -> each.patterns.length() + 16)
-                    .sum();
-            if (cached >= MAX_CACHED_LENGTH) {
+            if (CACHED_LENGTH.addAndGet(key.patterns.length() + locale.length()) > MAX_CACHED_LENGTH) {
+                CACHED_LENGTH.set(0);
                 CACHE.clear();
             }
             CACHE.put(key, format);
@@ -131,6 +133,9 @@ public final class DateFormat {
      * @param roundUp missing hours, minutes, seconds and fractions have their highest value
      */
     public @Nullable Instant parse(String text, ZoneId zone, boolean roundUp) {
+        if (text.length() > MAX_TEXT_LENGTH) {
+            return null;
+        }
         DateFormatter parser = formatter();
         try {
             TemporalAccessor fields = parser.parse(text);

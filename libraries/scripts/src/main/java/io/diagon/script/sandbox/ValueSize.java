@@ -1,11 +1,13 @@
 package io.diagon.script.sandbox;
 
+import io.diagon.date.Locales;
 import java.lang.reflect.Array;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
@@ -50,6 +52,7 @@ public final class ValueSize {
             case CharSequence text -> bytes += text.length();
             case StringJoiner text -> bytes += text.length();
             case BitSet bits -> bytes += bits.size() / Byte.SIZE + (long) bits.cardinality() * ELEMENT_BYTES;
+            case Locale locale -> Locales.requireUsable(locale);
             case Throwable error -> add(error.getMessage(), depth + 1);
             default -> bytes += value.getClass().isArray() ? (long) Array.getLength(value) * Long.BYTES : 0;
         }
