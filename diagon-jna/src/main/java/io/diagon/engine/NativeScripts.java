@@ -88,7 +88,8 @@ public final class NativeScripts {
     static int onCall(long address) {
         NativeScripts scripts = CURRENT.get();
         try {
-            scripts.answer(new Call(MemorySegment.ofAddress(address).reinterpret((long) MEMBERS * Long.BYTES)));
+            scripts.answer(
+                    new Call(MemorySegment.ofAddress(address).reinterpret((long) MEMBERS * Long.BYTES), scripts.host));
             return 0;
         } catch (Throwable e) {
             scripts.failure = e;
@@ -128,13 +129,15 @@ public final class NativeScripts {
 
     private static final class Call implements DocumentBlock {
         private final MemorySegment members;
+        private final ScriptHost host;
         private final int size;
         private final MemorySegment scores;
         private final MemorySegment buckets;
         private final Map<String, BlockColumn> columns = new HashMap<>();
         private long columnBytes;
 
-        Call(MemorySegment members) {
+        Call(MemorySegment members, ScriptHost host) {
+            this.host = host;
             this.members = members;
             this.size = (int) get(COUNT);
             this.scores = array(SCORES, (long) size * Double.BYTES);
@@ -187,7 +190,7 @@ public final class NativeScripts {
                         "the fields that a script reads have more than [" + MAX_COLUMN_BYTES + "] bytes");
             }
             BlockColumn column = read(field, 0, size);
-            columnBytes += column == null ? 0 : column.heapBytes();
+            columnBytes += column == null ? 0 : column.heapBytes() + 2L * field.length();
             return column;
         }
 
@@ -219,7 +222,12 @@ public final class NativeScripts {
                 long[] column = out.toArray(ValueLayout.JAVA_LONG);
                 return column[0] == 0
                         ? null
-                        : new BlockColumn(ValueFormat.Kind.forNumber((int) column[0]), column[1], column[2], count);
+                        : new BlockColumn(
+                                ValueFormat.Kind.forNumber((int) column[0]),
+                                column[1],
+                                column[2],
+                                count,
+                                host::expectHeap);
             }
         }
     }

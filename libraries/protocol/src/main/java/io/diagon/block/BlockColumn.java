@@ -6,6 +6,7 @@ import io.diagon.protocol.common.ValueFormat;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.nio.LongBuffer;
+import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class BlockColumn {
     private static final long MAX_WORDS = 2 << 20;
+    /** The objects of one text in a list. */
+    private static final int TEXT_BYTES = 64;
 
     private final ValueFormat.Kind kind;
     /** Null: each document has one value. */
@@ -21,8 +24,15 @@ public final class BlockColumn {
 
     private final long[] values;
 
-    /** The longs are addresses. */
-    public BlockColumn(ValueFormat.Kind kind, long offsets, long values, int documents) {
+    private final LongConsumer expectHeap;
+
+    /**
+     * The longs are addresses.
+     *
+     * @param expectHeap see {@link ScriptHost#expectHeap}
+     */
+    public BlockColumn(ValueFormat.Kind kind, long offsets, long values, int documents, LongConsumer expectHeap) {
+        this.expectHeap = expectHeap;
         this.kind = kind;
         this.offsets = offsets == 0
                 ? null
@@ -32,6 +42,7 @@ public final class BlockColumn {
             throw new SearchException(
                     ErrorCode.SCRIPT, "a field has too many values for a script [" + first(documents) + "]");
         }
+        expectHeap.accept((words + documents) * Long.BYTES);
         this.values = at(values, words * Long.BYTES).toArray(ValueLayout.JAVA_LONG);
     }
 
@@ -105,6 +116,7 @@ public final class BlockColumn {
 
     /** Copies a STRING or IP value from the memory of the engine, which must still hold the block. */
     public byte[] bytes(int index) {
+        expectHeap.accept(4 * values[2 * index + 1] + TEXT_BYTES); // with the copies that make a string of it
         return at(values[2 * index], values[2 * index + 1]).toArray(ValueLayout.JAVA_BYTE);
     }
 }

@@ -14,6 +14,9 @@ public interface ScriptHost {
 
     boolean needsScores(int handle);
 
+    /** Hears of bytes before they are copied to the heap, and may refuse them. */
+    void expectHeap(long bytes);
+
     /** Writes one number for each document. */
     void numbers(int handle, DocumentBlock block, double[] results);
 

@@ -37,6 +37,8 @@ public final class Scripts {
 
     private static final int MIN_WEIGHT = 32 << 10;
     private static final int WEIGHT_PER_CHARACTER = 20;
+    /** The heap that a compiler may hold, by the limits of its input. */
+    private static final long COMPILER_BYTES = 48 << 20;
 
     private record Source(Script.Context context, String lang, String text) {
         Source(Script inline) {
@@ -51,8 +53,7 @@ public final class Scripts {
     private final LongAdder evictionsOfWorker = new LongAdder();
     private final Cache<Source, CompiledScript> scripts = Caffeine.newBuilder()
             .maximumWeight(CACHE_BYTES)
-            .<Source, CompiledScript>weigher(
-                    (source, script) -> MIN_WEIGHT + source.text.length() * WEIGHT_PER_CHARACTER)
+            .<Source, CompiledScript>weigher((source, script) -> weightOf(source.text))
             .executor(Runnable::run)
             .recordStats()
             .build();
@@ -76,6 +77,11 @@ public final class Scripts {
         this.state = state;
         this.trial = trial;
         this.checksSize = checksSize;
+    }
+
+    /** The bytes of a compiled script, by estimate. */
+    public static int weightOf(String source) {
+        return MIN_WEIGHT + source.length() * WEIGHT_PER_CHARACTER;
     }
 
     /** For a worker, which has no cluster state. It gets only {@link #resolved} scripts. */
@@ -140,6 +146,7 @@ public final class Scripts {
             trial.accept(TextWork.newBuilder()
                     .setCompileScript(inline.toBuilder().clearParams())
                     .build());
+            expectCompiler(source.text.length());
             return compile(source);
         });
     }
@@ -184,6 +191,11 @@ public final class Scripts {
         }
     }
 
+    /** A parser may hold a KiB for each byte of code. */
+    private static void expectCompiler(long codeBytes) {
+        Sandbox.expectHeap(Math.min(codeBytes << 10, COMPILER_BYTES));
+    }
+
     private static CompiledScript compile(Source source) {
         Sandbox.checkDeadline();
 
@@ -198,6 +210,7 @@ public final class Scripts {
     public WasmFunction function(Script script) {
         return functions.get(stored(state.apply(script.getStateVersion()), script), code -> {
             trial.accept(TextWork.newBuilder().setCompileFunction(code).build());
+            expectCompiler(code.getModule().size());
             return WasmFunction.compile(code);
         });
     }

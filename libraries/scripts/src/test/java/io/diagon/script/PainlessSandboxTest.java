@@ -97,6 +97,10 @@ class PainlessSandboxTest {
         def l = [1]; Collections.nCopies(60, l).forEach(l::addAll); 1 => use a lambda
         def l = [1]; Optional.empty().orElseGet(l::toString) => use a lambda
         def huge = new BigDecimal('1e40000000'); [BigDecimal.ONE].collect(huge::add) => too many digits
+        DecimalStyle.of(new Locale(String.join('', Collections.nCopies(200, 'x')))) => unknown locales
+        Base64.getMimeEncoder(4, new byte[100]).encodeToString(new byte[100]) => too many characters
+        def s = new DecimalFormatSymbols(); s.currencySymbol = String.format('%99s', new def[] {1}) \
+        => too many characters
         def l = []; l.add(l); l => contains itself
         new java.io.File('/') => compile error
         ''.getClass() => compile error

@@ -34,8 +34,13 @@ public final class LibraryCalls {
     private static final long MAX_COMPARISONS = 1_000_000_000;
     private static final int ELEMENT_BYTES = 8;
     private static final int CALL_COST = 20;
-    /** The heap that a letter of a date pattern takes when it is compiled, and when it is written. */
+    /** The heap of a letter of a pattern that is compiled and written, or of a character that is decomposed. */
     private static final int PATTERN_BYTES = 64;
+
+    /** No call makes more heap of a character, unless this class knows it. A split makes an object of each. */
+    private static final int CHARACTER_BYTES = 64;
+    /** The same for the size of other values, such as a list that becomes a set. */
+    private static final int COPY_FACTOR = 4;
 
     private static final Pattern FORMAT = Pattern.compile("%(?:\\d++\\$)?[-#+ 0,(<]*+(\\d*+)\\.?(\\d*+)");
 
@@ -74,8 +79,14 @@ public final class LibraryCalls {
             "flatMap");
     private static final Set<String> COMPOSING = Set.of("andThen", "compose", "and", "or", "thenComparing");
     /** Scripts can also call these by an assignment, such as {@code text.length = 1000}. */
-    static final Set<String> AMPLIFYING_SETTERS =
-            Set.of("setLength", "setMinimumIntegerDigits", "setMinimumFractionDigits", "setScale", "setBit");
+    static final Set<String> AMPLIFYING_SETTERS = Set.of(
+            "setLength",
+            "setMinimumIntegerDigits",
+            "setMinimumFractionDigits",
+            "setScale",
+            "setBit",
+            "setCurrencySymbol",
+            "setInternationalCurrencySymbol");
 
     private LibraryCalls() {}
 
@@ -145,6 +156,11 @@ public final class LibraryCalls {
         Sandbox.expect(own
                 + bytes
                 + (long) Math.min(extraBytes(name, receiver, arguments, own, bytes), Sandbox.MAX_BYTES + 1.0));
+        long characters = receiver instanceof String text ? text.length() : 0;
+        for (Object argument : arguments) {
+            characters += argument instanceof CharSequence text ? text.length() : 0;
+        }
+        Sandbox.expectHeap(COPY_FACTOR * (own + bytes) + CHARACTER_BYTES * characters);
     }
 
     private static double extraBytes(
@@ -163,11 +179,12 @@ public final class LibraryCalls {
             }
             case "new MathContext", "setMinimumIntegerDigits", "setMinimumFractionDigits", "padNext" ->
                 checkDigits(receiver instanceof Map ? 0 : greatestInt(arguments));
-            case "joining", "new StringJoiner" ->
-                require(
-                        arguments.length == 0 || size(arguments[0]) <= MAX_DELIMITER,
-                        "a delimiter has too many characters",
-                        MAX_DELIMITER);
+            case "joining", "new StringJoiner" -> checkRepeated(arguments.length == 0 ? 0 : size(arguments[0]));
+            case "getMimeEncoder" ->
+                checkRepeated(arguments.length == 2 && arguments[1] instanceof byte[] separator ? separator.length : 0);
+            case "setCurrencySymbol", "setInternationalCurrencySymbol" ->
+                checkRepeated(receiver instanceof Map ? 0 : bytes);
+
             case "contains", "indexOf", "lastIndexOf", "replace", "splitOnToken" ->
                 checkComparisons(
                         receiver instanceof CharSequence && arguments.length > 0 ? own * size(arguments[0]) : 0);
@@ -183,7 +200,12 @@ public final class LibraryCalls {
                         .mapToDouble(length -> Math.max(0, intOf(length)) + 2)
                         .reduce(ELEMENT_BYTES, (one, other) -> one * other);
             case "new BitSet", "setLength" -> receiver instanceof Map ? 0 : greatestInt(arguments);
-            case "ofPattern", "new SimpleDateFormat", "applyPattern" -> (double) bytes * PATTERN_BYTES;
+            case "ofPattern",
+                    "new SimpleDateFormat",
+                    "new DecimalFormat",
+                    "applyPattern",
+                    "applyLocalizedPattern",
+                    "normalize" -> (double) bytes * PATTERN_BYTES;
             case "nCopies" -> arguments.length == 0 ? 0 : Math.max(0, intOf(arguments[0])) * ELEMENT_BYTES;
             case "join" ->
                 arguments.length == 0
@@ -280,6 +302,11 @@ public final class LibraryCalls {
             case Character character -> (double) character;
             case null, default -> 0;
         };
+    }
+
+    /** For a text that a later call may write any number of times. */
+    private static void checkRepeated(long length) {
+        require(length <= MAX_DELIMITER, "a delimiter or symbol has too many characters", MAX_DELIMITER);
     }
 
     private static void checkDigits(double digits) {

@@ -3,6 +3,7 @@ package io.diagon.script.painless;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.opensearch.painless.lookup.PainlessLookup;
 import org.opensearch.painless.lookup.PainlessLookupBuilder;
 import org.opensearch.painless.spi.Allowlist;
@@ -25,10 +26,9 @@ final class PainlessApi {
             "java.util.EventObject",
             "java.util.Formatter",
             "java.util.Observable");
-    private static final Set<String> REMOVED_METHODS = Set.of(
-            "java.util.regex.Pattern.asPredicate",
-            "java.util.regex.Matcher.usePattern",
-            "java.text.DecimalFormat.setParseBigDecimal");
+    private static final Pattern REMOVED_METHODS =
+            Pattern.compile("java.util.regex.(Pattern.asPredicate|Matcher.usePattern)"
+                    + "|java.text.(DecimalFormat.setParseBigDecimal|DateFormatSymbols.set.*)");
 
     /** Built when the first script is compiled. */
     static final PainlessLookup LOOKUP = PainlessLookupBuilder.buildFromAllowlists(allowlists());
@@ -67,8 +67,10 @@ final class PainlessApi {
                 type.javaClassName,
                 hasMembers ? type.allowlistConstructors : List.of(),
                 type.allowlistMethods.stream()
-                        .filter(method ->
-                                hasMembers && !REMOVED_METHODS.contains(type.javaClassName + '.' + method.methodName))
+                        .filter(method -> hasMembers
+                                && !REMOVED_METHODS
+                                        .matcher(type.javaClassName + '.' + method.methodName)
+                                        .matches())
                         .toList(),
                 type.allowlistFields,
                 List.copyOf(type.painlessAnnotations.values()));

@@ -274,9 +274,12 @@ public abstract class ScriptBase {
 
         @Override
         Object run() {
-            emitted = new ArrayList<>();
-            execute();
-            return emitted;
+            try {
+                execute();
+                return emitted;
+            } finally {
+                emitted = new ArrayList<>(); // a request may have many such scripts
+            }
         }
     }
 

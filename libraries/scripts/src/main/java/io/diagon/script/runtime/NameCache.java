@@ -27,8 +27,9 @@ final class NameCache<V> {
         values[slot(name)] = value;
     }
 
-    /** Forgets all values. */
+    /** Forgets all names and values. */
     void clear() {
+        Arrays.fill(names, null);
         Arrays.fill(values, null);
     }
 

@@ -4,10 +4,12 @@ import com.sun.management.ThreadMXBean;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.CpuScheduler;
+import io.diagon.memory.HeapGuard;
 import io.diagon.memory.MemoryAccount;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -35,6 +37,8 @@ public final class Sandbox {
     private static final int RUNS_PER_DEADLINE_CHECK = 256;
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
+    /** The last allocation that each thread has announced. Other threads must leave room for it. */
+    private static final AtomicLong ANNOUNCED = new AtomicLong();
     /** In a worker, scripts run on the thread of their call. */
     private static final ThreadLocal<Sandbox> OF_OTHER_THREADS = ThreadLocal.withInitial(Sandbox::new);
 
@@ -57,6 +61,12 @@ public final class Sandbox {
     private long startCpuNanos;
     private long nextClockNanos;
     private long reservedBytes;
+    /** Expected since the allocated bytes were read. */
+    private long uncheckedBytes;
+    /** In allocated bytes of this thread. */
+    private long nextHeapCheck;
+    /** This thread's part of {@link #ANNOUNCED}. */
+    private long announcedBytes;
 
     Sandbox() {}
 
@@ -78,6 +88,7 @@ public final class Sandbox {
             return request.get();
         } finally {
             sandbox.isOverdue = outer;
+            sandbox.announce(0);
         }
     }
 
@@ -87,11 +98,12 @@ public final class Sandbox {
         return () -> System.nanoTime() - end > 0;
     }
 
-    /** Resets the limits of a run on this thread. Every 256th call also checks the deadline of the request. */
+    /** Resets the limits of a run on this thread. Every 256th call also checks the heap and the deadline. */
     public static void beginRun() {
         Sandbox sandbox = current();
         sandbox.reset();
         if (++sandbox.runs % RUNS_PER_DEADLINE_CHECK == 0) {
+            sandbox.checkHeap(0);
             checkDeadline();
         }
     }
@@ -148,6 +160,34 @@ public final class Sandbox {
         current().reservedBytes += bytes;
     }
 
+    /**
+     * Called before work that allocates about this many bytes, also outside of a run. Fails with CIRCUIT_BREAKING if
+     * the {@link HeapGuard} refuses. No estimate sees all that scripts keep, such as the capacity of an emptied list.
+     */
+    public static void expectHeap(long bytes) {
+        Sandbox sandbox = current();
+        sandbox.uncheckedBytes += bytes;
+        if (sandbox.uncheckedBytes > CHECKPOINT) {
+            sandbox.uncheckedBytes = 0;
+            sandbox.checkHeap(bytes);
+        }
+    }
+
+    private void checkHeap(long bytes) {
+        long allocated = allocatedBytes();
+        if (allocated + bytes > nextHeapCheck) {
+            HeapGuard.require(announce(bytes), "<script>");
+            nextHeapCheck = allocated + HeapGuard.STEP_BYTES;
+        }
+    }
+
+    /** Returns the bytes of all threads. */
+    private long announce(long bytes) {
+        long all = ANNOUNCED.addAndGet(bytes - announcedBytes);
+        announcedBytes = bytes;
+        return all;
+    }
+
     /** The bytes that this thread has allocated since it started. */
     public static long allocatedBytes() {
         return THREADS.getCurrentThreadAllocatedBytes();
@@ -178,6 +218,11 @@ public final class Sandbox {
         }
         if (expectedBytes > MAX_BYTES - reservedBytes - (allocatedBytes() - startBytes)) {
             throw new LimitExceeded("the script allocates more than [" + MAX_BYTES + "] bytes");
+        }
+        try {
+            checkHeap(expectedBytes);
+        } catch (SearchException full) {
+            throw new LimitExceeded(full.toFailure().getReason());
         }
         nextCheckpoint = instructions + CHECKPOINT;
         if (System.nanoTime() - nextClockNanos > 0) {

@@ -113,6 +113,7 @@ final class ResultValues {
         if (index == null) {
             textBytes += text.length() + TEXT_BYTES;
             Sandbox.checkKept(textBytes);
+            Sandbox.expectHeap(3L * text.length());
             index = textIndexes.size();
             textIndexes.put(text, index);
             values.addTexts(ByteString.copyFromUtf8(text));
@@ -133,9 +134,11 @@ final class ResultValues {
 
     /** Returns encoded {@link ScriptValues}. */
     ByteString build() {
+        ScriptValues others = values.build();
+        Sandbox.expectHeap(others.getSerializedSize() + (long) size * Long.BYTES);
         ByteBuffer packed = ByteBuffer.allocate(size * Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
         packed.asLongBuffer().put(numbers, 0, size);
-        return values.build().toByteString().concat(numbersField(packed));
+        return others.toByteString().concat(numbersField(packed));
     }
 
     /** Returns encoded {@link ScriptValues} with one double for each document. */

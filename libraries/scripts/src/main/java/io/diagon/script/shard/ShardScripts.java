@@ -13,9 +13,11 @@ import io.diagon.script.runtime.JsonMaps;
 import io.diagon.script.sandbox.Sandbox;
 import io.diagon.script.wasm.WasmCall;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** The scripts and WASM functions of one request on one shard. Limits the memory that they keep together. */
@@ -34,6 +36,7 @@ public final class ShardScripts implements ScriptHost {
     private final Scripts scripts;
     private final int salt;
     private final List<Opened> opened = new ArrayList<>();
+    private final Set<String> sources = new HashSet<>();
     private double[] numbers = {};
     private long paramsBytes;
     /** Measuring states is slow. It is repeated when this thread has allocated so many bytes. */
@@ -48,6 +51,10 @@ public final class ShardScripts implements ScriptHost {
     public int open(ScriptField field) {
         Script script = field.getScript();
         keep((long) (script.getSerializedSize() - script.getParams().size()) * JsonMaps.HEAP_BYTES);
+        String source = scripts.inlined(script).getSource();
+        if (sources.add(source)) {
+            keep(Scripts.weightOf(source)); // the cache cannot unload a class that is in use
+        }
         Map<String, @Nullable Object> params = Scripts.params(script, (bytes, _) -> keep(bytes));
         if (script.hasUdf()) {
             opened.add(new OfFunction(script, new WasmCall(scripts.function(script), params)));
@@ -62,8 +69,14 @@ public final class ShardScripts implements ScriptHost {
     }
 
     private void keep(long bytes) {
+        Sandbox.expectHeap(bytes);
         paramsBytes += bytes;
         Sandbox.checkKept(paramsBytes);
+    }
+
+    @Override
+    public void expectHeap(long bytes) {
+        Sandbox.expectHeap(bytes);
     }
 
     @Override

@@ -59,7 +59,7 @@ class FormulaTest {
                         .address();
                 return field.equals("none")
                         ? null
-                        : new BlockColumn(kind, field.matches("many|sparse|vector") ? offsets : 0, values, 3);
+                        : new BlockColumn(kind, field.matches("many|sparse|vector") ? offsets : 0, values, 3, _ -> {});
             }
         }
 

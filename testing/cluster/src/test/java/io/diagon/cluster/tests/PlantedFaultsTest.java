@@ -112,6 +112,23 @@ class PlantedFaultsTest {
         assertThat(refused.status()).as(refused.text()).isIn(400, 429);
     }
 
+    /** No estimate sees the capacity of an emptied text, or the escapes of a result. */
+    @Test
+    void inTheHeapOfAScript() {
+        for (int id = 0; id < 100; id++) {
+            sender.put("/" + name + "/_doc/" + id + "?refresh=" + (id == 99), "{}");
+        }
+        for (String search : List.of("""
+    {"aggs": {"m": {"scripted_metric": {"init_script": "state.l = []", "combine_script": "1", "reduce_script": "1",
+     "map_script": "def b = new StringBuilder(); b.setLength(8000000); b.setLength(0); state.l.add(b)"}}}}""", """
+    {"size": 1, "script_fields": {"f": {"script": {"params": {"c": "\\u0001"}, "source":
+     "def s = params.c; for (int i = 0; i < 20; i++) { s += s } def l = new def[30]; \
+    for (int i = 0; i < 30; i++) { l[i] = s } l"}}}}""")) {
+            assertThat(sender.send("POST", "/" + name + "/_search", search).status())
+                    .isIn(400, 429);
+        }
+    }
+
     @ParameterizedTest
     @MethodSource("faults")
     void inATokenFilter(String fault) {
