@@ -7,8 +7,6 @@ import java.util.function.ToLongFunction;
 
 /** Pays for an answer of the engine. A large one is paid before it is copied to the heap. */
 public final class AnswerMemory {
-    /** The number of threads bounds the memory of smaller answers. */
-    private static final int LARGE_BYTES = 64 << 10;
 
     private static final ScopedValue<AnswerMemory> CURRENT = ScopedValue.newInstance();
 
@@ -35,7 +33,7 @@ public final class AnswerMemory {
 
     /** Called before an answer of this length goes to the heap. */
     static void reserve(long length, LongSupplier heapBytes) {
-        if (length >= LARGE_BYTES && CURRENT.isBound()) {
+        if (length >= NativeInput.LARGE_BYTES && CURRENT.isBound()) {
             CURRENT.get().account.accept(heapBytes.getAsLong());
             CURRENT.get().isPaid = true;
         }

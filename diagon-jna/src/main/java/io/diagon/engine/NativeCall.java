@@ -8,7 +8,6 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
-import com.google.protobuf.UnsafeByteOperations;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MessageHeap;
@@ -189,10 +188,8 @@ final class NativeCall implements AutoCloseable {
     <T extends Message> T take(Result answer, Parser<T> parser) {
         try {
             ByteBuffer encoded = bytes(answer);
-            AnswerMemory.reserve(
-                    encoded.remaining(),
-                    () -> MessageHeap.of(typeOf(parser), UnsafeByteOperations.unsafeWrap(encoded)));
-            return parser.parseFrom(encoded);
+            AnswerMemory.reserve(encoded.remaining(), () -> MessageHeap.of(typeOf(parser), NativeInput.of(encoded)));
+            return parser.parseFrom(NativeInput.of(encoded));
         } catch (InvalidProtocolBufferException e) {
             throw new SearchException(ErrorCode.INTERNAL, "the engine's answer is malformed", e);
         } finally {

@@ -4,6 +4,9 @@ import io.diagon.analysis.TextCaller;
 import io.diagon.analysis.TextLibrary;
 import io.diagon.analysis.TextWorker;
 import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.memory.MessageHeap;
+import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.common.Failure;
 import io.diagon.protocol.text.TextRequest;
 import io.diagon.protocol.text.TextResponse;
@@ -11,6 +14,7 @@ import java.io.IOException;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.slf4j.LoggerFactory;
@@ -75,9 +79,16 @@ public final class NativeTexts {
         if (length > MAX_REQUEST_BYTES) {
             return failure(ErrorCode.CIRCUIT_BREAKING, "the heap is too small to analyze [" + length + "] bytes");
         }
-        TextRequest request = TextRequest.parseFrom(
-                MemorySegment.ofAddress(address).reinterpret(length).asByteBuffer());
-        return LIBRARY.answer(request);
+        ByteBuffer bytes = MemorySegment.ofAddress(address).reinterpret(length).asByteBuffer();
+        if (length < NativeInput.LARGE_BYTES) {
+            return LIBRARY.answer(TextRequest.parseFrom(bytes));
+        }
+        try (RequestMemory memory = WORKER.openMemory()) {
+            memory.add(MessageHeap.of(TextRequest.getDescriptor(), NativeInput.of(bytes)) - length, "<texts>");
+            return LIBRARY.answer(TextRequest.parseFrom(NativeInput.of(bytes)));
+        } catch (SearchException refused) {
+            return TextResponse.newBuilder().setFailure(refused.toFailure()).build();
+        }
     }
 
     private static TextResponse failure(ErrorCode code, String reason) {

@@ -37,7 +37,7 @@ public final class TextWorker {
     private final Supplier<TextService> inProcess = Suppliers.memoize(TextService::new);
     /** Pays for the messages in the heap of the node. */
     private final RequestBreaker messages =
-            new RequestBreaker(() -> Runtime.getRuntime().maxMemory() / 4);
+            new RequestBreaker(() -> Runtime.getRuntime().maxMemory() / 3);
 
     private volatile @Nullable Supervisor supervisor;
     private volatile UnaryOperator<String> ownerOfIndex = _ -> "";
@@ -49,6 +49,11 @@ public final class TextWorker {
                     "text", WorkerCommand.plain(TextService.class), heapBytes, heapBytes / 3 * 2, ledger);
         }
         return supervisor;
+    }
+
+    /** Pays for a request of the engine in the heap of the node. */
+    public RequestMemory openMemory() {
+        return messages.open();
     }
 
     /** The owner of work that no index defines. Unknown users are one owner, so new names gain them nothing. */

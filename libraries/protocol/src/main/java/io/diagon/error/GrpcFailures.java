@@ -49,11 +49,7 @@ public final class GrpcFailures {
         SearchException exception = asSearchException(thrown);
         Failure failure = exception.toFailure();
         if (failure.getSerializedSize() > MAX_FAILURE_BYTES) {
-            failure = Failure.newBuilder()
-                    .setCode(failure.getCode())
-                    .setReason(truncated(failure.getReason(), MAX_REASON_LENGTH))
-                    .setIndexName(truncated(failure.getIndexName(), MAX_NAME_LENGTH))
-                    .build();
+            failure = shortened(failure, MAX_REASON_LENGTH);
         }
         Metadata trailers = new Metadata();
         trailers.put(FAILURE, failure.toByteArray());
@@ -64,6 +60,15 @@ public final class GrpcFailures {
                 .withDescription(truncated(failure.getReason(), MAX_DESCRIPTION_LENGTH))
                 .withCause(thrown)
                 .asRuntimeException(trailers);
+    }
+
+    /** Keeps only the code, the index and the start of the reason. */
+    public static Failure shortened(Failure failure, int reasonLength) {
+        return Failure.newBuilder()
+                .setCode(failure.getCode())
+                .setReason(truncated(failure.getReason(), reasonLength))
+                .setIndexName(truncated(failure.getIndexName(), MAX_NAME_LENGTH))
+                .build();
     }
 
     private static String truncated(String text, int length) {

@@ -33,8 +33,13 @@ public final class MessageHeap {
 
     /** Does not parse the message. Its bytes count twice, because a node also holds them while it sends or receives. */
     public static long of(Descriptor type, ByteString encoded) {
+        return of(type, encoded.newCodedInput());
+    }
+
+    /** The same, for all bytes of the input. */
+    public static long of(Descriptor type, CodedInputStream encoded) {
         try {
-            return 2L * encoded.size() + objects(type, encoded.newCodedInput());
+            return objects(type, encoded) + 2L * encoded.getTotalBytesRead();
         } catch (IOException malformed) {
             throw new SearchException(ErrorCode.INTERNAL, "a message is malformed [" + type.getName() + "]", malformed);
         }
