@@ -80,7 +80,7 @@ final class NativeSearcher implements EngineSearcher {
 
     @Override
     public EngineStats segments() {
-        return NativeCall.receive(out -> DiagonLibrary.diagon_searcher_segments(searcher, out), EngineStats.parser());
+        return NativeShardEngine.receiveStats(out -> DiagonLibrary.diagon_searcher_segments(searcher, out));
     }
 
     @Override

@@ -20,7 +20,9 @@ import io.diagon.protocol.write.WriteOrigin;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import java.util.function.LongToIntFunction;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A shard in Diagon, the C++ engine, in this process. A batch, a search or a fetch is one native call. */
@@ -260,7 +262,17 @@ public final class NativeShardEngine implements ShardEngine {
 
     @Override
     public EngineStats stats() {
-        return NativeCall.receive(out -> DiagonLibrary.diagon_shard_stats(shard, out), EngineStats.parser());
+        return receiveStats(out -> DiagonLibrary.diagon_shard_stats(shard, out));
+    }
+
+    /** Each shard keeps its statistics. So they share the names of their fields, which may be long. */
+    static EngineStats receiveStats(LongToIntFunction function) {
+        EngineStats.Builder stats = NativeCall.receive(function, EngineStats.parser()).toBuilder();
+        stats.getTimeRangesBuilderList()
+                .forEach(range -> range.setField(range.getField().intern()));
+        Stream.concat(stats.getFielddataBuilderList().stream(), stats.getCompletionBuilderList().stream())
+                .forEach(bytes -> bytes.setField(bytes.getField().intern()));
+        return stats.build();
     }
 
     @Override

@@ -4,9 +4,10 @@ import io.diagon.analysis.TextCaller;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.IndexRevision;
+import io.diagon.memory.CurrentUser;
+import io.diagon.memory.FairExecutor;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.AnalysisSettings;
-import io.diagon.protocol.mapping.IndexMapping;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -19,25 +20,31 @@ import org.slf4j.LoggerFactory;
 final class EngineDefinition {
     private static final Logger LOG = LoggerFactory.getLogger(EngineDefinition.class);
 
-    private record Wanted(IndexMetadata index, IndexMapping mapping) {}
+    /** The owners of indices take turns. Each shard has one task at most. */
+    private static final FairExecutor BACKGROUND = new FairExecutor(
+            4,
+            Integer.MAX_VALUE,
+            new FairExecutor.Scheduling(12, false, (_, _) -> {}),
+            Thread.ofPlatform().name("diagon-mapping-", 0).daemon().factory());
 
     private final ShardLifecycle lifecycle;
     /** Guards the applied values. One thread may pass it to another. */
     private final Semaphore applying = new Semaphore(1);
 
-    private volatile Wanted wanted;
+    private volatile IndexMetadata wanted;
     private AnalysisSettings appliedAnalysis;
-    private IndexMapping appliedMapping;
+    /** The mapping for the engine is not kept: its parsed settings can be much larger than those of the state. */
+    private IndexMetadata applied;
 
     EngineDefinition(IndexMetadata index, ShardLifecycle lifecycle) {
         this.lifecycle = lifecycle;
-        this.wanted = new Wanted(index, ShardSettings.engineMapping(index));
+        this.wanted = index;
         this.appliedAnalysis = index.getAnalysis();
-        this.appliedMapping = wanted.mapping;
+        this.applied = index;
     }
 
     void set(IndexMetadata index) {
-        wanted = new Wanted(index, ShardSettings.engineMapping(index));
+        wanted = index;
     }
 
     /** Does not wait. The periodic run of the reconciler calls it again, also after a failure. */
@@ -53,7 +60,7 @@ final class EngineDefinition {
             if (!needsWorker) {
                 throw failure;
             }
-            Thread.ofPlatform().name("diagon-mapping").daemon().start(() -> applyInBackground(open));
+            CurrentUser.run(wanted.getOwner(), () -> BACKGROUND.execute(() -> applyInBackground(open)));
         } finally {
             if (!needsWorker) {
                 applying.release();
@@ -71,38 +78,44 @@ final class EngineDefinition {
         try {
             applyAndRelease(open);
         } catch (SearchException failure) {
-            LOG.warn("a shard can not apply its mapping yet [{}]", wanted.index.getName(), failure);
+            LOG.warn("a shard can not apply its mapping yet [{}]", wanted.getName(), failure);
         }
     }
 
     private void applyAndRelease(@Nullable OpenedShard open) {
-        Wanted applied;
+        IndexMetadata last;
         try {
-            applied = apply(open);
+            last = apply(open);
 
         } finally {
             applying.release();
         }
-        if (!applied.equals(wanted)) {
+        if (!last.equals(wanted)) {
             applySoon(open);
         }
     }
 
-    private Wanted apply(@Nullable OpenedShard open) {
-        Wanted next = wanted;
-        long version = next.index.getMapping().getVersion();
+    private IndexMetadata apply(@Nullable OpenedShard open) {
+        IndexMetadata next = wanted;
+        long version = next.getMapping().getVersion();
+        boolean isClosed = lifecycle.state().isClosedOrFailed();
+        if (isClosed || next.getAnalysis().equals(appliedAnalysis)) {
+            appliedAnalysis = next.getAnalysis(); // no shard keeps a copy from an old state
+        }
         if (open != null
-                && !lifecycle.state().isClosedOrFailed()
-                && (version > lifecycle.mappingVersion() || !next.mapping.equals(appliedMapping))) {
-            if (!next.index.getAnalysis().equals(appliedAnalysis)) {
-                open.engine().applyAnalysis(next.index.getAnalysis()); // first, because the mapping may need it
-                appliedAnalysis = next.index.getAnalysis();
+                && !isClosed
+                && (version > lifecycle.mappingVersion() || !ShardSettings.haveSameEngineMapping(next, applied))) {
+            if (!next.getAnalysis().equals(appliedAnalysis)) {
+                open.engine().applyAnalysis(next.getAnalysis()); // first, because the mapping may need it
+                appliedAnalysis = next.getAnalysis();
             }
-            open.engine().applyMapping(next.mapping);
-            appliedMapping = next.mapping;
+            open.engine().applyMapping(ShardSettings.engineMapping(next));
             lifecycle.mappingApplied(version);
         }
-        lifecycle.revisionApplied(IndexRevision.of(next.index));
+        if (open != null || isClosed) {
+            applied = next;
+        }
+        lifecycle.revisionApplied(IndexRevision.of(next));
         return next;
     }
 }

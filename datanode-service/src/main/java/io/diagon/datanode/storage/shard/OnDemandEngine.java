@@ -1,5 +1,7 @@
 package io.diagon.datanode.storage.shard;
 
+import com.google.common.collect.Interner;
+import com.google.common.collect.Interners;
 import io.diagon.engine.EngineSearcher;
 import io.diagon.engine.EngineView;
 import io.diagon.engine.NativeTexts;
@@ -33,6 +35,9 @@ import org.jspecify.annotations.Nullable;
  * its analyzers, so a changed file takes effect at the same time as in an open engine. Thread-safe.
  */
 public final class OnDemandEngine implements ShardEngine {
+    /** The shards of an index share their parsed settings. */
+    private static final Interner<IndexMapping> MAPPINGS = Interners.newWeakInterner();
+
     private final Function<ShardConfig, ShardEngine> opener;
     /**
      * Held while the engine opens or closes, which may wait for a repository. The monitor guards the fields, and is
@@ -52,10 +57,16 @@ public final class OnDemandEngine implements ShardEngine {
 
     /** Starts suspended, with these statistics. */
     public OnDemandEngine(ShardConfig config, EngineStats stats, Function<ShardConfig, ShardEngine> opener) {
-        this.config = config;
+        this.config = shared(config);
         this.suspendedStats = stats;
         this.opener = opener;
         retainAnalyzers(config.getAnalysis());
+    }
+
+    private static ShardConfig shared(ShardConfig config) {
+        return config.toBuilder()
+                .setMapping(MAPPINGS.intern(config.getMapping()))
+                .build();
     }
 
     /** Releases the earlier ones. */
@@ -222,14 +233,14 @@ public final class OnDemandEngine implements ShardEngine {
     public void applyMapping(IndexMapping mapping) {
         synchronized (this) {
             if (mapping.getVersion() >= config.getMapping().getVersion()) {
-                config = config.toBuilder()
+                config = shared(config.toBuilder()
                         .setMapping(
                                 mapping.hasSettings()
                                         ? mapping
                                         : mapping.toBuilder()
                                                 .setSettings(config.getMapping().getSettings())
                                                 .build())
-                        .build();
+                        .build());
             }
         }
         runIfOpen(engine -> engine.applyMapping(mapping));

@@ -132,6 +132,16 @@ public record ShardSettings(
         };
     }
 
+    /** Most changes of an index are those of its routing. So this first compares the inputs, without parsing. */
+    static boolean haveSameEngineMapping(IndexMetadata one, IndexMetadata other) {
+        return one.equals(other)
+                || (one.getMapping().equals(other.getMapping())
+                        && one.getSettingsMap().equals(other.getSettingsMap())
+                        && one.getAliasesMap().equals(other.getAliasesMap())
+                        && one.getBacking().equals(other.getBacking()))
+                || engineMapping(one).equals(engineMapping(other));
+    }
+
     /** The mapping with the settings and names that the engine needs. They can change while the shard is open. */
     static IndexMapping engineMapping(IndexMetadata index) {
         Map<String, String> settings = index.getSettingsMap();
