@@ -1,7 +1,8 @@
 package io.diagon.memory;
 
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.MessageLite;
+import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import io.grpc.KnownLength;
 import io.grpc.MethodDescriptor;
@@ -36,21 +37,28 @@ public record LargeMessages<T>(MethodDescriptor.Marshaller<T> plain) implements 
     }
 
     @Override
-    @SuppressWarnings("unchecked") // the prototype is a T
     public T parse(InputStream message) {
         int size = size(message);
-        if (size == 0) {
-            return plain.parse(message);
-        }
+        return size == 0 ? plain.parse(message) : parse(message, new byte[size], (_, _) -> {});
+    }
+
+    /**
+     * Parses a large message.
+     *
+     * @param copy has the {@link #size} of the message
+     * @param objects pays for the heap beyond twice that size
+     */
+    @SuppressWarnings("unchecked") // the prototype is a T
+    public T parse(InputStream message, byte[] copy, MemoryAccount objects) {
         try {
-            byte[] bytes = new byte[size];
-            CodedInputStream input = UnsafeByteOperations.unsafeWrap(bytes, 0, message.readNBytes(bytes, 0, size))
-                    .newCodedInput();
+            ByteString bytes = UnsafeByteOperations.unsafeWrap(copy, 0, message.readNBytes(copy, 0, copy.length));
+            Message prototype = (Message)
+                    Objects.requireNonNull(((MethodDescriptor.PrototypeMarshaller<T>) plain).getMessagePrototype());
+            objects.add(
+                    MessageHeap.of(prototype.getDescriptorForType(), bytes) - 2L * bytes.size(), "<transport_message>");
+            CodedInputStream input = bytes.newCodedInput();
             input.enableAliasing(true);
-            Object prototype = ((MethodDescriptor.PrototypeMarshaller<T>) plain).getMessagePrototype();
-            return (T) ((MessageLite) Objects.requireNonNull(prototype))
-                    .getParserForType()
-                    .parseFrom(input);
+            return (T) prototype.getParserForType().parseFrom(input);
         } catch (IOException e) {
             throw unreadable(e);
         }

@@ -2,6 +2,7 @@ package io.diagon.datanode.api.rpc;
 
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
+import io.diagon.memory.HeapGuard;
 import io.diagon.memory.LargeMessages;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
@@ -16,6 +17,7 @@ import io.grpc.ServerServiceDefinition;
 import io.grpc.StatusRuntimeException;
 import java.io.InputStream;
 import java.util.Objects;
+import java.util.function.UnaryOperator;
 
 /**
  * Charges the breaker for a large request before gRPC parses it. The charge ends with the parsing, because only the
@@ -28,11 +30,41 @@ public final class LargeRequests {
      * @param service has only unary methods. A refused call fails with CIRCUIT_BREAKING, and does not reach the service
      */
     public static BindableService charged(BindableService service, RequestBreaker breaker) {
+        return changed(service, method -> charged(method, breaker));
+    }
+
+    /** For the requests of primaries. They wait for room, because a refusal would fail the copy. */
+    public static BindableService waiting(BindableService service) {
+        return changed(service, LargeRequests::waiting);
+    }
+
+    private static BindableService changed(
+            BindableService service, UnaryOperator<ServerMethodDefinition<?, ?>> change) {
         ServerServiceDefinition plain = service.bindService();
-        ServerServiceDefinition.Builder charged =
+        ServerServiceDefinition.Builder changed =
                 ServerServiceDefinition.builder(plain.getServiceDescriptor().getName());
-        plain.getMethods().forEach(method -> charged.addMethod(charged(method, breaker)));
-        return charged::build;
+        plain.getMethods().forEach(method -> changed.addMethod(change.apply(method)));
+        return changed::build;
+    }
+
+    private static <Q, R> ServerMethodDefinition<Q, R> waiting(ServerMethodDefinition<Q, R> method) {
+        MethodDescriptor<Q, R> descriptor = method.getMethodDescriptor();
+        LargeMessages<Q> messages = new LargeMessages<>(descriptor.getRequestMarshaller());
+        Parser<Q> parser = stream -> {
+            int size = LargeMessages.size(stream);
+            return size == 0 ? messages.parse(stream) : messages.parse(stream, HeapGuard.newArray(size), (_, _) -> {});
+        };
+        return ServerMethodDefinition.create(
+                descriptor.toBuilder(parser, descriptor.getResponseMarshaller()).build(),
+                method.getServerCallHandler());
+    }
+
+    private interface Parser<T> extends MethodDescriptor.Marshaller<T> {
+        /** Only a gRPC client serializes requests, so the server never calls this. */
+        @Override
+        default InputStream stream(T request) {
+            throw new UnsupportedOperationException("a server sends no requests");
+        }
     }
 
     private static <Q, R> ServerMethodDefinition<Object, R> charged(
@@ -42,7 +74,7 @@ public final class LargeRequests {
         ServerCallHandler<Object, R> handler = (ServerCallHandler<Object, R>) method.getServerCallHandler();
         return ServerMethodDefinition.create(
                 descriptor.toBuilder(
-                                new Parser(new LargeMessages<>(descriptor.getRequestMarshaller()), breaker),
+                                new ChargingParser(new LargeMessages<>(descriptor.getRequestMarshaller()), breaker),
                                 descriptor.getResponseMarshaller())
                         .build(),
                 (call, headers) -> new Listener(call, handler.startCall(call, headers)));
@@ -52,8 +84,7 @@ public final class LargeRequests {
      * Returns the request or the {@link SearchException} that refuses it. If it threw, gRPC would hide the reason from
      * the caller.
      */
-    private record Parser(LargeMessages<?> messages, RequestBreaker breaker)
-            implements MethodDescriptor.Marshaller<Object> {
+    private record ChargingParser(LargeMessages<?> messages, RequestBreaker breaker) implements Parser<Object> {
         @Override
         public Object parse(InputStream stream) {
             int size = LargeMessages.size(stream);
@@ -62,16 +93,10 @@ public final class LargeRequests {
             }
             try (RequestMemory memory = breaker.open()) {
                 memory.add(2L * size, "<transport_request>"); // the bytes, and the texts that are decoded from them
-                return messages.parse(stream);
+                return messages.parse(stream, new byte[size], memory);
             } catch (SearchException refused) {
                 return refused;
             }
-        }
-
-        /** Only a gRPC client serializes requests, so the server never calls this. */
-        @Override
-        public InputStream stream(Object request) {
-            throw new UnsupportedOperationException("a server sends no requests");
         }
     }
 

@@ -134,6 +134,7 @@ final class ReplicaSender implements Runnable {
         LogCursor cursor = group.shard().translog().cursor();
         AppendOperations sent = AppendOperations.getDefaultInstance();
         long next = first;
+        int window = BATCHES_UNDER_WAY;
         while (!closed) {
             for (ReplicateResponse answer = stream.poll(); answer != null; answer = stream.poll()) {
                 group.advanceCheckpoint(allocationId, answer.getAppended().getLocalCheckpoint());
@@ -144,7 +145,7 @@ final class ReplicaSender implements Runnable {
                 sessionsWithoutView = 0;
             }
             // A recovering copy needs only the operations after its first view.
-            if (stream.underWay() >= BATCHES_UNDER_WAY || (installed == null && !group.isInSync(allocationId))) {
+            if (stream.underWay() >= window || (installed == null && !group.isInSync(allocationId))) {
                 stream.await();
                 continue;
             }
@@ -180,6 +181,9 @@ final class ReplicaSender implements Runnable {
                     ReplicateRequest.newBuilder().setAppend(state.toBuilder().addAllRecords(records)));
             next = records.isEmpty() ? from : LogRecords.lastSeqNo(records.getLast()) + 1;
             sent = state;
+            // The network buffers hold one huge document at a time.
+            boolean isHuge = !records.isEmpty() && records.getLast().getOperationBytes() > 4 * BATCH_BYTES;
+            window = isHuge ? 1 : BATCHES_UNDER_WAY;
         }
     }
 

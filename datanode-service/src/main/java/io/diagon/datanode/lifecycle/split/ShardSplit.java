@@ -17,6 +17,7 @@ import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
 import io.diagon.index.DocumentRouter;
 import io.diagon.membership.LeaderClient;
+import io.diagon.memory.HeapGuard;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.lifecycle.Split;
@@ -194,6 +195,12 @@ final class ShardSplit implements Runnable {
                         ErrorCode.ILLEGAL_STATE,
                         "log no longer has the operations that a new shard needs [" + next + "]");
             }
+            // The log of the new shard copies them.
+            HeapGuard.require(
+                    operations.stream()
+                            .mapToLong(WriteOperation::getSerializedSize)
+                            .sum(),
+                    "<split>");
             context.state()
                     .current()
                     .indexByUuid(target.getUuid())

@@ -2,6 +2,7 @@ package io.diagon.datanode.storage.translog;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.HeapGuard;
 import io.diagon.protocol.replication.LogRecord;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -62,7 +63,7 @@ final class GenerationReader {
         if (length < 0 || length > remaining) {
             return null;
         }
-        byte[] payload = new byte[length];
+        byte[] payload = HeapGuard.newArray(length);
         if (input.readNBytes(payload, 0, length) != length
                 || checksum != RecordFormat.recordChecksum(length, payload, 0, length)) {
             return null;

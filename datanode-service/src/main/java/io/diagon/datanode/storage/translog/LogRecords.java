@@ -74,11 +74,12 @@ public final class LogRecords {
                 .build();
     }
 
-    /** Fails with {@code CORRUPT_INDEX} if the content is malformed. */
+    /** The sources share the bytes of the record. Fails with {@code CORRUPT_INDEX} if the content is malformed. */
     public static List<WriteOperation> operations(LogRecord record) {
         ByteString content =
                 record.getCompressed() ? Zstd.decompress(record.getContent(), MAX_FRAME_BYTES) : record.getContent();
         CodedInputStream input = content.newCodedInput();
+        input.enableAliasing(true);
         List<WriteOperation> operations = new ArrayList<>();
         try {
             while (operations.size() < record.getOperations()) {

@@ -1,16 +1,18 @@
 package io.diagon.datanode.storage.translog;
 
 import com.google.protobuf.CodedInputStream;
-import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.UnsafeByteOperations;
 import io.diagon.datanode.base.format.FileFormat;
 import io.diagon.protocol.replication.LogRecord;
+import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
 
 /**
  * The format of a generation file, big endian. A header (magic, generation, checksum) is followed by records (length of
@@ -26,6 +28,7 @@ final class RecordFormat {
     static final int SEAL_BYTES = 16;
     static final int SEAL_LENGTH = -1;
 
+    private static final int MAX_WRITE_BYTES = 1 << 20;
     private static final long MAGIC = 0x44474E544C4F4730L; // "DGNTLOG0"
 
     private RecordFormat() {}
@@ -60,22 +63,58 @@ final class RecordFormat {
                 .array();
     }
 
-    /** An array is enough, because the size of a gRPC message limits a batch. */
-    static byte[] encode(List<LogRecord> records) throws IOException {
-        int size = 0;
+    /** Writes the records from the position on, and returns their bytes. Large records need no further copy. */
+    static long write(List<LogRecord> records, LogFile file, long position) throws IOException {
+        long size = records.stream().mapToLong(RecordFormat::bytes).sum();
+        Pieces pieces = new Pieces(file, position, Math.clamp(size, 1, MAX_WRITE_BYTES));
+        DataOutputStream out = new DataOutputStream(pieces);
         for (LogRecord record : records) {
-            size = Math.addExact(size, bytes(record));
+            CRC32C crc = checksumOfLength(record.getSerializedSize());
+            record.writeTo(new CheckedOutputStream(OutputStream.nullOutputStream(), crc));
+            out.writeInt(record.getSerializedSize());
+            out.writeInt((int) crc.getValue());
+            record.writeTo(out);
         }
-        ByteBuffer bytes = ByteBuffer.allocate(size);
-        for (LogRecord record : records) {
-            int length = record.getSerializedSize();
-            int start = bytes.position() + RECORD_HEADER_BYTES;
-            record.writeTo(CodedOutputStream.newInstance(bytes.array(), start, length));
-            bytes.putInt(length)
-                    .putInt(recordChecksum(length, bytes.array(), start, length))
-                    .position(start + length);
+        pieces.flush();
+        return size;
+    }
+
+    private static final class Pieces extends OutputStream {
+        private final LogFile file;
+        private final ByteBuffer piece;
+        private long position;
+
+        Pieces(LogFile file, long position, int pieceBytes) {
+            this.file = file;
+            this.position = position;
+            this.piece = ByteBuffer.allocate(pieceBytes);
         }
-        return bytes.array();
+
+        @Override
+        public void write(int one) throws IOException {
+            write(new byte[] {(byte) one}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            for (int done = 0; done < length; ) {
+                int count = Math.min(length - done, piece.remaining());
+                piece.put(bytes, offset + done, count);
+                done += count;
+                if (!piece.hasRemaining()) {
+                    flush();
+                }
+            }
+        }
+
+        @Override
+        public void flush() throws IOException {
+            if (piece.position() > 0) {
+                file.write(position, piece.array(), piece.position());
+                position += piece.position();
+                piece.clear();
+            }
+        }
     }
 
     /** The size of the record in a file. */
@@ -95,13 +134,18 @@ final class RecordFormat {
     }
 
     static int recordChecksum(int length, ByteBuffer payload) {
+        CRC32C crc = checksumOfLength(length);
+        crc.update(payload);
+        return (int) crc.getValue();
+    }
+
+    private static CRC32C checksumOfLength(int length) {
         CRC32C crc = new CRC32C();
         crc.update(length >>> 24);
         crc.update(length >>> 16);
         crc.update(length >>> 8);
         crc.update(length);
-        crc.update(payload);
-        return (int) crc.getValue();
+        return crc;
     }
 
     private static int checksum(byte[] bytes, int offset, int length) {

@@ -108,14 +108,14 @@ public final class Translog implements Closeable {
         writeLock.lock();
         try {
             requireUsable();
-            byte[] bytes = RecordFormat.encode(records);
-            current.write(generations.current().bytes(), bytes, bytes.length);
+            long bytes =
+                    RecordFormat.write(records, current, generations.current().bytes());
             for (LogRecord record : records) {
                 assert record.getFirstSeqNo() > generations.current().maxSeqNo() : "sequence numbers must ascend";
                 generations.grow(record);
                 appendedOperations += record.getOperations();
             }
-            long end = appended + bytes.length;
+            long end = appended + bytes;
             appended = end;
             return end;
         } catch (IOException e) {

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.write.WriteOperation;
+import io.diagon.script.sandbox.Sandbox;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -65,6 +66,25 @@ class TranslogTest {
         List<WriteOperation> saved = new ArrayList<>();
         DamagedLog.read(directory, saved::add);
         assertThat(saved).hasSizeBetween(20_000, 29_999).isEqualTo(written.subList(30_000 - saved.size(), 30_000));
+    }
+
+    @Test
+    void aHugeOperationIsCopiedOnceForEachWriteAndRead() throws IOException {
+        int bytes = 8 << 20;
+        List<WriteOperation> written = new ArrayList<>(operations(0, 3));
+        written.set(
+                1,
+                written.get(1).toBuilder()
+                        .setSource(ByteString.copyFrom(new byte[bytes]))
+                        .build());
+        List<WriteOperation> replayed = new ArrayList<>();
+        try (Translog log = open()) {
+            long start = Sandbox.allocatedBytes();
+            log.sync(log.append(written));
+            log.replay(-1, replayed::add);
+            assertThat(Sandbox.allocatedBytes() - start).isLessThan(3L * bytes);
+        }
+        assertThat(replayed.equals(written)).isTrue();
     }
 
     @Test
