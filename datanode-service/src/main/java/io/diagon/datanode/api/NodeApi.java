@@ -61,6 +61,7 @@ public final class NodeApi {
 
     private final OpenReaders readers;
     private final RequestCache cache;
+    private final AppliedState state;
     private final ReplicationGrpcService replication;
     private final QueryPhase queryPhase;
     private final CallStreams streams;
@@ -82,6 +83,7 @@ public final class NodeApi {
             DanglingIndices dangling,
             NodeMetrics metrics,
             MeterRegistry meters) {
+        this.state = state;
         ShardRegistry shards = storage.shards();
         this.readers = new OpenReaders(
                 leases,
@@ -165,7 +167,7 @@ public final class NodeApi {
                                 breaker,
                                 state::current),
                         breaker)),
-                replication,
+                LargeRequests.waiting(replication),
                 LargeRequests.charged(
                         new ShardAdminGrpcService(
                                 shards,
@@ -219,6 +221,7 @@ public final class NodeApi {
     public void tick() {
         sample.run();
         readers.closeExpired();
+        readers.dropOldDefinitions(state.current());
         leases.closeExpired();
         cache.removeClosedShards();
     }

@@ -2,6 +2,7 @@ package io.diagon.datanode.api.search;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.diagon.cluster.ClusterState;
 import io.diagon.datanode.storage.shard.IndexShard;
 import io.diagon.datanode.storage.shard.ShardCounters;
 import io.diagon.datanode.storage.shard.ShardRegistry;
@@ -322,6 +323,17 @@ public final class OpenReaders {
     public void closeExpired() {
         long now = nanoTime.getAsLong();
         closeIf(reader -> reader.expired(now) || !hasIndex(reader));
+    }
+
+    /** Lets the closed copies of readers follow the state. Otherwise each would keep its own version of a mapping. */
+    public void dropOldDefinitions(ClusterState state) {
+        for (OpenReader reader : readers.values()) {
+            IndexShard shard = reader.shard;
+            if (shard.state().isClosedOrFailed()) {
+                state.indexByUuid(shard.id().getIndexUuid())
+                        .ifPresent(index -> shard.update(index, shard.assignment()));
+            }
+        }
     }
 
     private List<String> closeIf(Predicate<OpenReader> condition) {
