@@ -2,8 +2,11 @@ package io.diagon.datanode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.reflect.Reflection;
 import com.google.protobuf.ByteString;
 import io.diagon.datanode.lifecycle.shutdown.ShutdownReason;
+import io.diagon.datanode.storage.shard.EngineProvider;
+import io.diagon.engine.ShardEngine;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.common.Value;
 import io.diagon.protocol.mapping.FieldMapping;
@@ -25,7 +28,11 @@ import io.diagon.protocol.search.FetchSpec;
 import io.diagon.protocol.search.ShardFetchResponse;
 import io.diagon.protocol.search.ShardSearchRequest;
 import io.diagon.protocol.search.ShardSearchResponse;
+import io.diagon.protocol.shard.NodeStatsRequest;
+import io.diagon.protocol.shard.ShardAdminServiceGrpc;
 import io.diagon.protocol.write.Update;
+import io.diagon.protocol.write.WriteBatch;
+import io.diagon.protocol.write.WriteBatchResult;
 import io.diagon.protocol.write.WriteOperation;
 import io.diagon.protocol.write.WriteResult;
 import java.io.IOException;
@@ -34,6 +41,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -103,6 +112,54 @@ class DataNodeTest extends ReplicatedShardFixture {
         assertThat(ErrorCode.of(results.get(3).getFailure().getCode())).isEqualTo(ErrorCode.DOCUMENT_MISSING);
         assertThat(get(node, "1").getSource().toStringUtf8()).isEqualTo("{\"title\":\"sea\",\"pages\":1}");
         assertThat(get(node, "1").getVersion()).isEqualTo(2);
+    }
+
+    @Test
+    void aBulkLogsLargeDefinitionsBeforeItGoesOn() throws Exception {
+        EngineProvider plain = engines;
+        List<Long> loggedBeforeWrites = new CopyOnWriteArrayList<>();
+        AtomicReference<Copy> node = new AtomicReference<>();
+        engines = Reflection.newProxy(EngineProvider.class, (_, method, arguments) -> {
+            Object result = method.invoke(plain, arguments);
+            return result instanceof ShardEngine engine
+                    ? withLargeDefinitions(engine, () -> loggedBeforeWrites.add(loggedOperations(node.get())))
+                    : result;
+        });
+        node.set(startPrimary("a", "p"));
+        bulk(node.get(), index("0", "sea"));
+
+        List<WriteResult> results = bulk(
+                        node.get(), index("1", "sea"), update("0", "{\"pages\":1}"), update("9", "{}"), delete("1"))
+                .getResultsList();
+
+        assertThat(results)
+                .extracting(WriteResult::getOutcome)
+                .containsExactly(
+                        WriteResult.Outcome.CREATED,
+                        WriteResult.Outcome.UPDATED,
+                        WriteResult.Outcome.FAILED,
+                        WriteResult.Outcome.DELETED);
+        assertThat(loggedBeforeWrites.getLast()).isEqualTo(2);
+        assertThat(get(node.get(), "0").getVersion()).isEqualTo(2);
+    }
+
+    private static ShardEngine withLargeDefinitions(ShardEngine engine, Runnable beforeWrite) {
+        return Reflection.newProxy(ShardEngine.class, (_, method, arguments) -> {
+            if (!method.getName().equals("write")) {
+                return method.invoke(engine, arguments);
+            }
+            beforeWrite.run();
+            WriteBatchResult.Builder result = engine.write((WriteBatch) arguments[0]).toBuilder();
+            result.getResultsBuilderList().forEach(one -> one.setDefinition(ByteString.copyFrom(new byte[5 << 20])));
+            return result.build();
+        });
+    }
+
+    private static long loggedOperations(Copy node) {
+        return ShardAdminServiceGrpc.newBlockingStub(node.channel())
+                .stats(NodeStatsRequest.newBuilder().setRecent(true).build())
+                .getShards(0)
+                .getTranslogOperations();
     }
 
     @Test

@@ -30,6 +30,9 @@ final class Calls {
     /** Smaller responses seldom wait, and release their memory at once. */
     private static final int MIN_WAITING_BYTES = 64 << 10;
 
+    /** The heap of an item of {@link #each} while its virtual thread waits. */
+    static final long THREAD_BYTES = 4 << 10;
+
     private Calls() {}
 
     static <T> void answer(StreamObserver<T> observer, Supplier<T> work) {

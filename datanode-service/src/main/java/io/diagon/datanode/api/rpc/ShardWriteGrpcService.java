@@ -3,8 +3,10 @@ package io.diagon.datanode.api.rpc;
 import io.diagon.cluster.ClusterState;
 import io.diagon.datanode.api.write.PrimaryWriter;
 import io.diagon.datanode.api.write.ShardReader;
+import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
 import io.diagon.memory.RequestBreaker;
+import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.node.NodeBulkRequest;
 import io.diagon.protocol.node.NodeBulkResponse;
 import io.diagon.protocol.node.NodeGetRequest;
@@ -17,6 +19,7 @@ import io.diagon.protocol.node.ShardWriteServiceGrpc;
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -47,24 +50,44 @@ public final class ShardWriteGrpcService extends ShardWriteServiceGrpc.ShardWrit
 
     @Override
     public void bulk(NodeBulkRequest request, StreamObserver<NodeBulkResponse> observer) {
+        try (RequestMemory memory = breaker.open(request.getUser())) {
+            Calls.answer(observer, () -> {
+                NodeBulkResponse.Builder response =
+                        NodeBulkResponse.newBuilder().addAllShards(write(request, memory));
+                ClusterState known = state.get();
+                return response.setStateTerm(known.term())
+                        .setStateVersion(known.version())
+                        .build();
+            });
+        }
+    }
+
+    /** The request and all results stay in the heap until the last shard has answered. */
+    private List<ShardBulkResult> write(NodeBulkRequest request, RequestMemory memory) {
+        try {
+            memory.add(
+                    request.getShardsList().stream()
+                            .mapToLong(bulk -> PrimaryWriter.heapBytes(bulk) + Calls.THREAD_BYTES)
+                            .sum(),
+                    "<bulk>");
+        } catch (SearchException refused) {
+            return Collections.nCopies(
+                    request.getShardsCount(),
+                    ShardBulkResult.newBuilder().setFailure(refused.toFailure()).build());
+        }
         Context call = Context.current();
-        Calls.answer(observer, () -> {
-            Function<ShardBulk, ShardBulkResult> write = bulk -> CurrentUser.call(
-                    request.getUser(),
-                    () -> writer.write(
-                            bulk,
-                            request.getRefresh(),
-                            request.getTimeoutMillis(),
-                            request.getWriteTimeoutMillis(),
-                            call::isCancelled));
-            NodeBulkResponse.Builder response = request.getShardsCount() == 1
-                    ? NodeBulkResponse.newBuilder().addShards(write.apply(request.getShards(0)))
-                    : NodeBulkResponse.newBuilder().addAllShards(Calls.each(request.getShardsList(), executor, write));
-            ClusterState known = state.get();
-            return response.setStateTerm(known.term())
-                    .setStateVersion(known.version())
-                    .build();
-        });
+        Function<ShardBulk, ShardBulkResult> write = bulk -> CurrentUser.call(
+                request.getUser(),
+                () -> writer.write(
+                        bulk,
+                        request.getRefresh(),
+                        request.getTimeoutMillis(),
+                        request.getWriteTimeoutMillis(),
+                        call::isCancelled,
+                        memory));
+        return request.getShardsCount() == 1
+                ? List.of(write.apply(request.getShards(0)))
+                : Calls.each(request.getShardsList(), executor, write);
     }
 
     @Override

@@ -15,7 +15,6 @@ import io.diagon.datanode.storage.shard.SlowLog;
 import io.diagon.engine.Cancellation;
 import io.diagon.error.Attempt;
 import io.diagon.error.Attempt.Threads;
-import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.node.NodeFetchRequest;
 import io.diagon.protocol.node.NodeFetchRequest.ShardFetch;
@@ -68,7 +67,7 @@ public final class FetchPhase {
         return request.getShardsList().stream()
                 .map(fetch -> {
                     if (fetch.getDocsCount() == 0) {
-                        return renew(fetch);
+                        return renew(fetch, memory);
                     }
                     long kind = ShortTasks.kind(shape, Integer.highestOneBit(fetch.getDocsCount()));
                     boolean isShort = shortTasks.areShort(kind, request.getShardsCount());
@@ -93,6 +92,7 @@ public final class FetchPhase {
                                     : new Attempt.Again<>(Threads.WORKERS));
                     return answer(
                             target,
+                            memory,
                             first.thenCompose(last -> last.needs(Threads.WORKERS)
                                             ? run(tasks.of(target), () -> Attempt.of(plain))
                                             : first)
@@ -103,8 +103,8 @@ public final class FetchPhase {
                 .toList();
     }
 
-    private CompletableFuture<ShardResult> renew(ShardFetch fetch) {
-        return answer(fetch.getTarget(), run(Runnable::run, () -> {
+    private CompletableFuture<ShardResult> renew(ShardFetch fetch, ResponseMemory memory) {
+        return answer(fetch.getTarget(), memory, run(Runnable::run, () -> {
             readers.renew(fetch.getTarget(), fetch.getReaderGeneration(), shards);
             return ByteString.EMPTY;
         }));
@@ -148,6 +148,7 @@ public final class FetchPhase {
         return request.getTargetsList().stream()
                 .map(target -> answer(
                         target,
+                        memory,
                         run(
                                 tasks.of(target),
                                 () -> read(target, shard -> {
@@ -201,12 +202,12 @@ public final class FetchPhase {
     }
 
     /** The result never fails. */
-    private static CompletableFuture<ShardResult> answer(ShardTarget target, CompletableFuture<ByteString> work) {
+    private static CompletableFuture<ShardResult> answer(
+            ShardTarget target, ResponseMemory memory, CompletableFuture<ByteString> work) {
         return work.handle((response, failure) -> {
             ShardResult.Builder result = ShardResult.newBuilder().setOrdinal(target.getOrdinal());
             Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
-            return (cause == null ? result.setResponse(response) : result.setFailure(GrpcFailures.toFailure(cause)))
-                    .build();
+            return (cause == null ? result.setResponse(response) : result.setFailure(memory.failure(cause))).build();
         });
     }
 }

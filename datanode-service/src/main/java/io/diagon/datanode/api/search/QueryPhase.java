@@ -17,7 +17,6 @@ import io.diagon.engine.SearchUsage;
 import io.diagon.error.Attempt;
 import io.diagon.error.Attempt.Threads;
 import io.diagon.error.ErrorCode;
-import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
 import io.diagon.memory.CpuScheduler;
 import io.diagon.memory.CurrentUser;
@@ -386,6 +385,7 @@ public final class QueryPhase {
                 if (cached != null) {
                     count(shard, counters, System.nanoTime() - started);
                     trace.tag("diagon.request_cache", "hit");
+                    shared.memory.add(cached.size(), "<query_results>"); // its copy in the network buffers
                     return new Attempt.Done<>(answer.setResponse(cached).build());
                 }
                 long limitMillis = shared.limitMillis(started);
@@ -478,7 +478,7 @@ public final class QueryPhase {
         }
 
         ShardResult failed(Throwable cause) {
-            return result().setFailure(GrpcFailures.toFailure(cause)).build();
+            return result().setFailure(shared.memory.failure(cause)).build();
         }
     }
 }

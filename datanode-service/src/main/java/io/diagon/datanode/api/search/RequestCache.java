@@ -55,7 +55,8 @@ public final class RequestCache {
     /** Adds a response, unless it is incomplete because of a timeout. */
     void put(IndexShard shard, long generation, ByteString request, ByteString response) {
         if (!timedOut(response)) {
-            entries.put(new Entry(shard, generation, request), response);
+            // The request may be a part of a much larger message.
+            entries.put(new Entry(shard, generation, ByteString.copyFrom(request.asReadOnlyByteBuffer())), response);
             shards.add(shard);
         }
     }

@@ -1,6 +1,7 @@
 package io.diagon.datanode.api.write;
 
 import com.google.protobuf.ByteString;
+import io.diagon.datanode.base.admission.ResponseMemory;
 import io.diagon.datanode.base.admission.WorkerPool;
 import io.diagon.datanode.base.format.FileFormat;
 import io.diagon.datanode.lifecycle.replication.PrimaryGroup;
@@ -78,12 +79,15 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
     private List<WriteOperation> applied = new ArrayList<>();
     private final Runnable checkAllowed;
     private final RequestBreaker breaker;
-    /** Pays for the sources in the results. */
+    /** Pays for the sources and failures in the results. */
     private final MemoryAccount response;
     /** Pays for the sources of the current part. */
     private RequestMemory part;
 
     private PreparedBatch prepared = PreparedBatch.NONE;
+    /** Of the mappings that the current part takes into the log. */
+    private long definitionBytes;
+
     private int next;
     private boolean begun;
     /** Whether an engine call failed that may have applied some of its operations. */
@@ -170,11 +174,14 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
     public void run() {
         assert shard.writeLock().isHeldByCurrentThread();
         applied = new ArrayList<>();
+        definitionBytes = 0;
         checkAllowed.run();
         begun = true;
         part.close();
         part = breaker.open();
-        for (int runs = 0; runs < PART_RUNS && !isDone() && part.bytes() < 2 * PART_BYTES; runs++) {
+        for (int runs = 0;
+                runs < PART_RUNS && !isDone() && part.bytes() + 2 * definitionBytes < 2 * PART_BYTES;
+                runs++) {
             try (RequestMemory sources = breaker.open()) {
                 next = run(next, endOfRun(next), sources);
             }
@@ -238,9 +245,7 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
         return to;
     }
 
-    /**
-     * Returns the position of the first operation that it has not applied, because its document was too much to read.
-     */
+    /** Returns the position of the first operation that it has not applied. */
     private int run(int from, int to, MemoryAccount sources) {
         List<Integer> positions = new ArrayList<>(to - from);
         List<WriteOperation> batch = new ArrayList<>(to - from);
@@ -270,10 +275,8 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
                 batch.add(write);
             }
         }
-        if (!batch.isEmpty()) {
-            write(positions, batch);
-        }
-        return from + current.size();
+        int written = batch.isEmpty() ? 0 : write(positions, batch);
+        return written < batch.size() ? positions.get(written) : from + current.size();
     }
 
     private static boolean isUpdate(WriteOperation operation) {
@@ -362,7 +365,7 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
                 }
             };
         } catch (SearchException e) {
-            results[position] = DynamicMappingWriter.failed(e.toFailure());
+            results[position] = DynamicMappingWriter.failed(ResponseMemory.paid(e.toFailure(), response));
             return null;
         }
     }
@@ -382,12 +385,10 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
                 .build();
     }
 
-    private void write(List<Integer> positions, List<WriteOperation> batch) {
+    /** Returns how many operations have a result. */
+    private int write(List<Integer> positions, List<WriteOperation> batch) {
         long start = System.nanoTime();
-        int deletes = 0;
-        for (WriteOperation operation : batch) {
-            deletes += operation.getType() == WriteOperation.Type.DELETE ? 1 : 0;
-        }
+        int deletes = countDeletes(batch);
         List<WriteResult> written;
         shard.counters().delete.begin(deletes);
         shard.counters().index.begin(batch.size() - deletes);
@@ -397,15 +398,21 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
             shard.counters().delete.end(deletes);
             shard.counters().index.end(batch.size() - deletes);
         }
-        long nanosEach = (System.nanoTime() - start) / batch.size();
-        count(written, deletes, nanosEach);
-        SlowLog.onWrites(shard, trace, nanosEach, batch);
-        for (int i = 0; i < batch.size(); i++) {
+        List<WriteOperation> done = batch.subList(0, written.size());
+        long nanosEach = (System.nanoTime() - start) / done.size();
+        count(written, countDeletes(done), nanosEach);
+        SlowLog.onWrites(shard, trace, nanosEach, done);
+        for (int i = 0; i < done.size(); i++) {
             WriteResult result = written.get(i);
             if (result.getOutcome() != WriteResult.Outcome.FAILED) {
                 applied.add(logged(batch.get(i), result));
+            } else {
+                result = result.toBuilder()
+                        .setFailure(ResponseMemory.paid(result.getFailure(), response))
+                        .build();
             }
             if (!result.getDefinition().isEmpty()) {
+                definitionBytes += result.getDefinition().size();
                 result = result.toBuilder().clearDefinition().build();
             }
             WriteOperation asked = operations.get(positions.get(i));
@@ -414,6 +421,15 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
                     ? result.toBuilder().setSource(batch.get(i).getSource()).build()
                     : result;
         }
+        return done.size();
+    }
+
+    private static int countDeletes(List<WriteOperation> batch) {
+        int deletes = 0;
+        for (WriteOperation operation : batch) {
+            deletes += operation.getType() == WriteOperation.Type.DELETE ? 1 : 0;
+        }
+        return deletes;
     }
 
     private WriteBatchResult call(WriteBatch part) {

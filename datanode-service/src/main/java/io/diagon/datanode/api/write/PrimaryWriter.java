@@ -14,6 +14,7 @@ import io.diagon.datanode.storage.shard.ShardObserver;
 import io.diagon.datanode.storage.shard.ShardRegistry;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -32,8 +33,8 @@ import java.util.function.BooleanSupplier;
  */
 public final class PrimaryWriter {
     private static final long DEFAULT_TIMEOUT_MILLIS = 60_000;
-    /** The heap of an operation besides its bytes: the message, its copy for the log, and its result. */
-    private static final int OPERATION_BYTES = 512;
+    /** The heap of an operation besides its bytes. */
+    private static final int OPERATION_BYTES = 256;
 
     private final ShardRegistry shards;
     private final PrimaryGroups groups;
@@ -73,6 +74,7 @@ public final class PrimaryWriter {
      *
      * @param writeTimeoutMillis for the waits of an active primary, if it is longer than the timeout
      * @param isAbandoned whether the sender has stopped waiting for the result
+     * @param response pays for the sources and failures in the result
      */
     @SuppressWarnings("try") // the permit is held, not used
     public ShardBulkResult write(
@@ -80,7 +82,8 @@ public final class PrimaryWriter {
             RefreshPolicy refresh,
             long timeoutMillis,
             long writeTimeoutMillis,
-            BooleanSupplier isAbandoned) {
+            BooleanSupplier isAbandoned,
+            MemoryAccount response) {
         long start = System.nanoTime();
         long timeout = timeoutMillis > 0 ? timeoutMillis : DEFAULT_TIMEOUT_MILLIS;
         long writeTimeout = Math.max(timeout, writeTimeoutMillis);
@@ -89,7 +92,7 @@ public final class PrimaryWriter {
         boolean done = false;
         try (IndexingPressure.Permit permit = admit(bulk);
                 RequestMemory memory = breaker.open()) {
-            memory.add(2L * bulk.getSerializedSize() + (long) OPERATION_BYTES * bulk.getOperationsCount(), "<bulk>");
+            memory.add(heapBytes(bulk), "<bulk>"); // the copy for the log
             requireIds(bulk);
             IndexShard shard = shards.awaitStarted(bulk.getShard(), timeout);
             PrimaryGroup group = groups.of(shard, timeout);
@@ -102,7 +105,7 @@ public final class PrimaryWriter {
                     new UpdateTranslator(scripts, bulk.getShard().getIndexName()),
                     bulk,
                     breaker,
-                    memory,
+                    response,
                     () -> {
                         requireAwaited(isAbandoned);
                         requireUnblocked(shard);
@@ -126,6 +129,11 @@ public final class PrimaryWriter {
             trace.tag("diagon.documents", bulk.getOperationsCount()).end();
             observer.indexed(bulk.getOperationsCount(), System.nanoTime() - start, !done);
         }
+    }
+
+    /** The heap of one copy of the operations. */
+    public static long heapBytes(ShardBulk bulk) {
+        return bulk.getSerializedSize() + (long) OPERATION_BYTES * bulk.getOperationsCount();
     }
 
     /** A primary on a full disk hands its role to a copy with space. The coordinator then retries the write there. */

@@ -1,7 +1,11 @@
 package io.diagon.datanode.base.admission;
 
 import io.diagon.engine.AnswerMemory;
+import io.diagon.error.GrpcFailures;
+import io.diagon.error.SearchException;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.memory.RequestMemory;
+import io.diagon.protocol.common.Failure;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -14,6 +18,8 @@ import java.util.function.ToLongFunction;
 public final class ResponseMemory implements AutoCloseable {
     /** Larger portions save few round trips, and fewer of them fit into memory at the same time. */
     private static final long PORTION_BYTES = 4 << 20;
+
+    private static final int SHORT_FAILURE_BYTES = 200;
 
     private final RequestMemory memory;
     private final AtomicLong documents = new AtomicLong();
@@ -28,6 +34,23 @@ public final class ResponseMemory implements AutoCloseable {
     /** Fails with CIRCUIT_BREAKING if all responses together take too much memory. */
     public void add(long bytes, String label) {
         memory.add(bytes, label);
+    }
+
+    /** Converts the failure of a shard, and pays for it. */
+    public Failure failure(Throwable cause) {
+        return paid(GrpcFailures.toFailure(cause), memory);
+    }
+
+    /** A request may have a long failure for each of its items. One that the account refuses is cut. */
+    public static Failure paid(Failure failure, MemoryAccount memory) {
+        try {
+            if (failure.getSerializedSize() > SHORT_FAILURE_BYTES) {
+                memory.add(2L * failure.getSerializedSize(), "<failure>");
+            }
+            return failure;
+        } catch (SearchException refused) {
+            return GrpcFailures.shortened(failure, SHORT_FAILURE_BYTES);
+        }
     }
 
     /** Memory for work that ends before the response is sent. */

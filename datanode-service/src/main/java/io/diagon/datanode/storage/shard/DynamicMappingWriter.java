@@ -25,6 +25,9 @@ import java.util.function.Function;
  * until the mapping has them. It may also ask for the fields of the next documents.
  */
 public final class DynamicMappingWriter {
+    /** The result of the first document of each new mapping has that whole mapping, for the log. */
+    private static final int MAX_DEFINITION_BYTES = 4 << 20;
+
     private final BiFunction<ShardId, IndexMapping, IndexMapping> mappings;
 
     /** @param mappings adds fields to the mapping of the index of a shard, and returns the new mapping */
@@ -36,7 +39,8 @@ public final class DynamicMappingWriter {
      * Returns a result for each operation, in order. A document whose fields the master rejects fails alone. If no
      * master answers, the document and all later ones fail. Documents with {@link WriteOrigin#HISTORY} are written
      * without the rejected fields. If a later call of the engine fails, the operations that are in the engine keep
-     * their results, because the log needs them.
+     * their results, because the log needs them. A primary gets only the first results if these have large
+     * definitions. It logs them, and calls again.
      *
      * @param write calls the engine
      * @throws SearchException if the first call fails, or the engine is unusable
@@ -49,7 +53,9 @@ public final class DynamicMappingWriter {
         boolean oneByOne = false;
         int stopped = -1;
         Set<String> proposed = new HashSet<>();
-        while (results.size() < count) {
+        long definitionBytes = 0;
+        while (results.size() < count
+                && (definitionBytes < MAX_DEFINITION_BYTES || batch.getOrigin() != WriteOrigin.PRIMARY)) {
             int end = refused || oneByOne ? results.size() + 1 : count;
             WriteBatch rest = range(batch, results.size(), end, refused);
             refused = false;
@@ -64,6 +70,9 @@ public final class DynamicMappingWriter {
                 break;
             }
             results.addAll(part.getResultsList());
+            for (WriteResult result : part.getResultsList()) {
+                definitionBytes += result.getDefinition().size();
+            }
             if (part.hasMappingUpdate()) {
                 if (results.size() != stopped) {
                     stopped = results.size();

@@ -220,7 +220,8 @@ final class RecordedCopies implements AutoCloseable {
                 refresh,
                 TIMEOUT_MILLIS,
                 TIMEOUT_MILLIS,
-                () -> false);
+                () -> false,
+                (_, _) -> {});
     }
 
     /** Returns how many copies have the operation. */
