@@ -17,6 +17,7 @@ import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.SearchException;
+import io.diagon.memory.CurrentUser;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.shard.ForceMergeRequest;
@@ -129,6 +130,7 @@ final class MaintenanceEndpoint implements RestEndpoint {
         boolean clearsAll = fields.isEmpty()
                 && Stream.of(REQUEST, QUERY, FIELDDATA, FILE).noneMatch(cache -> request.get(cache, false));
         ShardsRequest caches = ShardsRequest.newBuilder()
+                .setUser(CurrentUser.name())
                 .setKeepsRequestCache(!clearsAll && !request.get(REQUEST, false))
                 .setKeepsQueryCache(!clearsAll && !request.get(QUERY, false))
                 .addAllFielddata(
@@ -184,6 +186,7 @@ final class MaintenanceEndpoint implements RestEndpoint {
                     indices,
                     primaryOnly,
                     shards -> ForceMergeRequest.newBuilder()
+                            .setUser(CurrentUser.name())
                             .addAllShards(shards)
                             .setMaxNumSegments(segments)
                             .setOnlyExpungeDeletes(expunge)

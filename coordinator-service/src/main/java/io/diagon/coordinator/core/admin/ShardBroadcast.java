@@ -9,6 +9,7 @@ import io.diagon.coordinator.core.cluster.NodeClient;
 import io.diagon.coordinator.core.search.fanout.ShardFailure;
 import io.diagon.error.SearchException;
 import io.diagon.index.IndexRevision;
+import io.diagon.memory.CurrentUser;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
@@ -123,9 +124,12 @@ public final class ShardBroadcast {
         }
     }
 
-    /** Creates a request that consists only of the shards of a node. */
+    /** Creates a request of the current user for the shards of a node. */
     public static ShardsRequest request(List<ShardId> shards) {
-        return ShardsRequest.newBuilder().addAllShards(shards).build();
+        return ShardsRequest.newBuilder()
+                .addAllShards(shards)
+                .setUser(CurrentUser.name())
+                .build();
     }
 
     /**

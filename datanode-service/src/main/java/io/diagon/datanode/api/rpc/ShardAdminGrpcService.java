@@ -15,8 +15,10 @@ import io.diagon.datanode.storage.shard.ShardSettings;
 import io.diagon.engine.NativeTexts;
 import io.diagon.error.GrpcFailures;
 import io.diagon.memory.CurrentUser;
+import io.diagon.memory.FairShare;
 import io.diagon.memory.MessageHeap;
 import io.diagon.memory.RequestBreaker;
+import io.diagon.memory.RequestMemory;
 import io.diagon.metrics.HotThreads;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.shard.AnalyzeResponse;
@@ -63,6 +65,9 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
     private final NodeStatistics nodeStatistics;
     private final ThreadPools pools;
     private final RequestBreaker breaker;
+    /** Pays for statistics and the threads of shards. These may wait for long, so they take nothing from searches. */
+    private final RequestBreaker adminMemory =
+            new RequestBreaker(() -> Runtime.getRuntime().maxMemory() / 6);
 
     public ShardAdminGrpcService(
             ShardRegistry shards,
@@ -88,7 +93,8 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
     @Override
     public void refresh(ShardsRequest request, StreamObserver<ShardsResponse> observer) {
         Calls.answer(observer, () -> {
-            ShardsResponse.Builder response = each(request.getShardsList(), this::refresh).toBuilder();
+            ShardsResponse.Builder response =
+                    each(request.getUser(), request.getShardsList(), this::refresh).toBuilder();
             response.getShardsBuilderList()
                     .forEach(result -> Optional.ofNullable(shards.find(ShardKey.of(result.getShard())))
                             .map(groups::find)
@@ -116,7 +122,7 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
 
     @Override
     public void flush(ShardsRequest request, StreamObserver<ShardsResponse> observer) {
-        answerEach(observer, request.getShardsList(), shard -> {
+        answerEach(observer, request.getUser(), request.getShardsList(), shard -> {
             shard.replicaView().catchUp();
             pools.flush().run(shard.maintenance()::flush);
         });
@@ -124,7 +130,7 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
 
     @Override
     public void forceMerge(ForceMergeRequest request, StreamObserver<ShardsResponse> observer) {
-        answerEach(observer, request.getShardsList(), shard -> {
+        answerEach(observer, request.getUser(), request.getShardsList(), shard -> {
             if (shard.assignment().primary()) {
                 pools.forceMerge().run(() -> forceMerge(shard, request));
                 awaitCopies(shard);
@@ -139,7 +145,7 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
 
     @Override
     public void clearCache(ShardsRequest request, StreamObserver<ShardsResponse> observer) {
-        answerEach(observer, request.getShardsList(), shard -> {
+        answerEach(observer, request.getUser(), request.getShardsList(), shard -> {
             request.getFielddataList()
                     .forEach(field -> pools.warmer().run(() -> shard.engine().clearFielddata(field)));
             if (!request.getKeepsQueryCache()) {
@@ -170,7 +176,7 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
     public void reloadAnalyzers(ShardsRequest request, StreamObserver<ShardsResponse> observer) {
         Map<String, List<String>> byIndex = new ConcurrentHashMap<>();
         Calls.answer(observer, () -> {
-            ShardsResponse.Builder response = eachId(request.getShardsList(), id -> {
+            ShardsResponse.Builder response = eachId(request.getUser(), request.getShardsList(), id -> {
                         IndexShard shard = shards.get(id); // a recovering copy has read the files too
                         byIndex.computeIfAbsent(
                                 shard.id().getIndexName(),
@@ -189,6 +195,7 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
     public void awaitMappings(AwaitMappingsRequest request, StreamObserver<ShardsResponse> observer) {
         answerEach(
                 observer,
+                FairShare.NO_USER,
                 request.getShardsList(),
                 shard -> shard.awaitMapping(
                         request.getVersionsOrThrow(shard.id().getIndexUuid()),
@@ -218,32 +225,38 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
 
     @Override
     public void stats(NodeStatsRequest request, StreamObserver<NodeStats> observer) {
-        Calls.answer(observer, () -> {
-            NodeStats.Builder stats = NodeStats.newBuilder();
-            if (request.getOnlyWorkloads()) {
-                return stats.addAllWorkloads(nodeStatistics.workloads()).build();
-            }
-            if (request.hasHotThreads()) {
-                return stats.setHotThreads(HotThreads.describe(request.getHotThreads()))
-                        .build();
-            }
-            Collection<IndexShard> asked = asked(request);
-            stats.addAllShards(request.getRecent() ? shardStatistics.recent(asked) : shardStatistics.now(asked));
-            if (request.getWithNode()) {
-                stats.setHost(nodeStatistics.host()).addAllCorruptionMarkers(nodeStatistics.corruptionMarkers());
-                nodeStatistics.uncleanShutdown().ifPresent(stats::setUncleanShutdown);
-            }
-            if (request.getWithReplicas()) {
-                asked.stream()
-                        .map(groups::find)
-                        .filter(Objects::nonNull)
-                        .forEach(group -> stats.addAllReplicas(group.views().progress()));
-            }
-            if (request.getWithRecoveries()) {
-                asked.forEach(shard -> stats.addRecoveries(shard.recovery().describe()));
-            }
-            return stats.build();
+        Calls.answerLater(observer, adminMemory, request, FairShare.NO_USER, memory -> {
+            NodeStats stats = statsOf(request);
+            memory.add(2L * stats.getSerializedSize(), "<statistics>");
+            return CompletableFuture.completedFuture(stats);
         });
+    }
+
+    private NodeStats statsOf(NodeStatsRequest request) {
+        NodeStats.Builder stats = NodeStats.newBuilder();
+        if (request.getOnlyWorkloads()) {
+            return stats.addAllWorkloads(nodeStatistics.workloads()).build();
+        }
+        if (request.hasHotThreads()) {
+            return stats.setHotThreads(HotThreads.describe(request.getHotThreads()))
+                    .build();
+        }
+        Collection<IndexShard> asked = asked(request);
+        stats.addAllShards(request.getRecent() ? shardStatistics.recent(asked) : shardStatistics.now(asked));
+        if (request.getWithNode()) {
+            stats.setHost(nodeStatistics.host()).addAllCorruptionMarkers(nodeStatistics.corruptionMarkers());
+            nodeStatistics.uncleanShutdown().ifPresent(stats::setUncleanShutdown);
+        }
+        if (request.getWithReplicas()) {
+            asked.stream()
+                    .map(groups::find)
+                    .filter(Objects::nonNull)
+                    .forEach(group -> stats.addAllReplicas(group.views().progress()));
+        }
+        if (request.getWithRecoveries()) {
+            asked.forEach(shard -> stats.addRecoveries(shard.recovery().describe()));
+        }
+        return stats.build();
     }
 
     @Override
@@ -270,29 +283,33 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
             ShardsRequest request,
             WorkerPool pool,
             Consumer<IndexShard> work) {
-        answerEach(observer, request.getShardsList(), shard -> pool.run(() -> work.accept(shard)));
+        answerEach(observer, request.getUser(), request.getShardsList(), shard -> pool.run(() -> work.accept(shard)));
     }
 
-    private void answerEach(StreamObserver<ShardsResponse> observer, List<ShardId> ids, Consumer<IndexShard> work) {
-        Calls.answer(observer, () -> each(ids, work));
+    private void answerEach(
+            StreamObserver<ShardsResponse> observer, String user, List<ShardId> ids, Consumer<IndexShard> work) {
+        Calls.answer(observer, () -> each(user, ids, work));
     }
 
-    private ShardsResponse each(List<ShardId> ids, Consumer<IndexShard> work) {
-        return eachId(ids, id -> work.accept(shards.awaitStarted(id, 1_000)));
+    private ShardsResponse each(String user, List<ShardId> ids, Consumer<IndexShard> work) {
+        return eachId(user, ids, id -> work.accept(shards.awaitStarted(id, 1_000)));
     }
 
-    private ShardsResponse eachId(List<ShardId> ids, Consumer<ShardId> work) {
-        return ShardsResponse.newBuilder()
-                .addAllShards(Calls.each(ids, Thread::startVirtualThread, id -> {
-                    ShardsResponse.ShardResult.Builder result =
-                            ShardsResponse.ShardResult.newBuilder().setShard(id);
-                    try {
-                        work.accept(id);
-                    } catch (Throwable e) {
-                        result.setFailure(GrpcFailures.toFailure(e));
-                    }
-                    return result.build();
-                }))
-                .build();
+    private ShardsResponse eachId(String user, List<ShardId> ids, Consumer<ShardId> work) {
+        try (RequestMemory memory = adminMemory.open(user)) {
+            memory.add(Calls.THREAD_BYTES * ids.size(), "<shard_tasks>");
+            return ShardsResponse.newBuilder()
+                    .addAllShards(Calls.each(ids, Thread::startVirtualThread, id -> {
+                        ShardsResponse.ShardResult.Builder result =
+                                ShardsResponse.ShardResult.newBuilder().setShard(id);
+                        try {
+                            CurrentUser.run(user, () -> work.accept(id));
+                        } catch (Throwable e) {
+                            result.setFailure(GrpcFailures.toFailure(e));
+                        }
+                        return result.build();
+                    }))
+                    .build();
+        }
     }
 }
