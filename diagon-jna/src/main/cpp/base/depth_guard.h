@@ -11,27 +11,34 @@ namespace diagon {
 // other are bounded too. A count, unlike the free stack, gives the same answer on every copy and in every build.
 class DepthGuard {
  public:
-  // A thread of the JVM has 1 MiB of stack, which leaves almost 2 KiB for a level.
-  static constexpr int kMaxDepth = 512;
+  // A level of scorers or aggregators keeps up to 50 KiB of batches on the stack. So the host searches on threads with
+  // 32 MiB, and an event loop with its 1 MiB takes only a few levels. Other levels need less than 2 KiB.
+  static constexpr int kMaxDepth = 512, kMaxDepthOfEventLoop = 6;
 
   // Throws kIllegalArgument beyond kMaxDepth. `what` names the input in the message.
   explicit DepthGuard(const char* what) {
-    if (depth_ == kMaxDepth) fail(what);
+    if (depth_ >= max_depth_) fail(what);
     ++depth_;
   }
   ~DepthGuard() { --depth_; }
   DepthGuard(const DepthGuard&) = delete;
   DepthGuard& operator=(const DepthGuard&) = delete;
 
+  // On an event loop, a guard throws WorkerThreadRequired beyond kMaxDepthOfEventLoop.
+  static void set_event_loop(bool is_event_loop) noexcept {
+    max_depth_ = is_event_loop ? kMaxDepthOfEventLoop : kMaxDepth;
+  }
+
   // Whether the stack certainly has room for a call into the JVM.
   static bool is_shallow() noexcept { return depth_ < kMaxDepth / 4; }
 
  private:
   [[noreturn, gnu::cold, gnu::noinline]] static void fail(const char* what) {
+    if (depth_ < kMaxDepth) throw WorkerThreadRequired();
     reject_argument(std::string(what) + " is nested too deeply, more than [" + std::to_string(kMaxDepth) + "] levels");
   }
 
-  static inline thread_local int depth_ = 0;
+  static inline thread_local int depth_ = 0, max_depth_ = kMaxDepth;
 };
 
 }  // namespace diagon

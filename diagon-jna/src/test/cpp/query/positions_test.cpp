@@ -2,6 +2,7 @@
 #include <random>
 #include <set>
 
+#include "base/depth_guard.h"
 #include "query/scorers/phrase_matcher.h"
 #include "search/search_fixture.h"
 #include "suite.h"
@@ -193,6 +194,39 @@ TEST_F(PositionQueriesTest, APatternFindsThePositionsOfManyRareTerms) {
     expected += matches ? 1 : 0;
   }
   EXPECT_GT(expected, 10u);
+}
+
+TEST_F(PositionQueriesTest, AChainOfGapsDoesNotOverflowTheStack) {
+  v1::Query query;
+  v1::SpanQuery& near = *query.mutable_span();
+  near.set_type(v1::SpanQuery::NEAR);
+  near.set_in_order(true);
+  v1::TermQuery& term = *near.add_clauses()->mutable_span()->add_clauses()->mutable_term();
+  near.mutable_clauses(0)->mutable_span()->set_type(v1::SpanQuery::TERM);
+  term.set_field("body");
+  term.mutable_value()->set_string_value("w0");
+  auto add_gaps = [&near](int count) {
+    for (int i = 0; i < count; ++i) {
+      v1::SpanQuery& gap = *near.add_clauses()->mutable_span();
+      gap.set_type(v1::SpanQuery::GAP);
+      gap.set_field("body");
+    }
+  };
+  add_gaps(300);
+  EXPECT_FALSE(scores(query).empty());
+  add_gaps(45'000);
+  EXPECT_THROW(scores(query), Error);
+}
+
+TEST_F(PositionQueriesTest, AnEventLoopTakesNoDeepQuery) {
+  v1::Query query;
+  v1::Query* inner = &query;
+  for (int i = 0; i < DepthGuard::kMaxDepthOfEventLoop; ++i) inner = inner->mutable_bool_()->add_should();
+  inner->mutable_match_all();
+  DepthGuard::set_event_loop(true);
+  EXPECT_THROW(scores(query), WorkerThreadRequired);
+  DepthGuard::set_event_loop(false);
+  EXPECT_EQ(scores(query).size(), documents_.size());
 }
 
 }  // namespace

@@ -1,5 +1,7 @@
 // Joins the clauses of query strings, by the rules of Lucene's classic and simple query parsers.
 
+#include <forward_list>
+
 #include "base/depth_guard.h"
 #include "query/clauses/text.h"
 #include "values/number.h"
@@ -71,6 +73,7 @@ class QueryStringCompiler {
   TextClauses simple(const v1::QueryStringQuery& query, float boost, bool is_counted) {
     TextClauses all;
     std::optional<v1::Operator> pending, previous;
+    std::forward_list<DepthGuard> levels;
     for (const Clause& clause : query.clauses()) {
       if (clause.has_conjunction() && !pending && !all.clauses.empty()) pending = clause.conjunction();
       if (!clause.has_query()) {
@@ -92,6 +95,7 @@ class QueryStringCompiler {
       if (std::exchange(previous, between) != between) {
         if (++regroupings_ > kMaxDepth)
           reject_argument("the query changes between AND and OR more than [" + std::to_string(kMaxDepth) + "] times");
+        levels.emplace_front("the query");
         WeightPtr before = std::move(all).join(compiler_);
         all = {{}, between};
         all.add(occur_of(between), std::move(before));

@@ -153,21 +153,6 @@ uint32_t IntervalRules::max_gaps(uint32_t source, int32_t limit) {
                      [&](uint32_t part) { return sources_.add(PositionOperator::kMaxGaps, {part}, limit); });
 }
 
-namespace {
-
-// Evaluation recurses, so sources must not be nested too deeply. The other rules are not deeper than their query.
-void require_shallow(const PositionSources& sources, uint32_t source) {
-  constexpr uint32_t kMaxDepth = 400;
-  std::vector<uint32_t> depths(source + 1);
-  for (uint32_t i = 0; i <= source; ++i) {
-    for (uint32_t input : sources[i].inputs) depths[i] = std::max(depths[i], depths[input] + 1);
-  }
-  if (depths[source] > kMaxDepth)
-    throw Error(ErrorCode::kTooManyClauses, "too many intervals with the mode [unordered_no_overlap]");
-}
-
-}  // namespace
-
 uint32_t IntervalRules::all_of(Ids inputs, int32_t limit, v1::IntervalsRule::Mode mode) {
   if (inputs.empty()) return sources_.add(PositionOperator::kNothing, {});
   if (inputs.size() == 1) return inputs[0];
@@ -177,7 +162,6 @@ uint32_t IntervalRules::all_of(Ids inputs, int32_t limit, v1::IntervalsRule::Mod
   uint32_t result = inputs[0];
   for (size_t i = 1; i < inputs.size(); ++i)
     result = max_gaps(any_of({ordered({result, inputs[i]}), ordered({inputs[i], result})}), limit);
-  require_shallow(sources_, result);
   return result;
 }
 

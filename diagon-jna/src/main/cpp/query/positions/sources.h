@@ -61,7 +61,7 @@ class PositionSources {
   PositionSources(const PositionSources&) = delete;
   PositionSources& operator=(const PositionSources&) = delete;
 
-  // Fails with kTooManyClauses if there are too many sources.
+  // Fails with kTooManyClauses if there are too many sources, or too many levels.
   uint32_t add(PositionSource source);
   uint32_t add(PositionOperator op, std::vector<uint32_t> inputs, int32_t a = 0, int32_t b = 0) {
     return add(PositionSource{op, a, b, std::move(inputs)});
@@ -80,6 +80,7 @@ class PositionSources {
  private:
   std::map<PositionSource, uint32_t> numbers_;
   std::vector<const PositionSource*> sources_;
+  std::vector<uint32_t> depths_;  // by source
   std::vector<Filter> filters_;
   size_t inputs_ = 0;
 };

@@ -106,7 +106,11 @@ public final class WorkerPool implements AutoCloseable {
     }
 
     private static ThreadFactory platformThreads(String name) {
-        return Thread.ofPlatform().name("diagon-" + name + "-", 0).daemon().factory();
+        return Thread.ofPlatform()
+                .name("diagon-" + name + "-", 0)
+                .stackSize(SandboxThread.STACK_BYTES)
+                .daemon()
+                .factory();
     }
 
     /** Sets the pool of {@link #orRemote}, before this one is shared. */

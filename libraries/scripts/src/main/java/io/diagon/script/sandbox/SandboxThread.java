@@ -10,8 +10,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 public final class SandboxThread extends Thread {
 
-    /** Enough for the engine's frames and the deepest recursion that the sandbox allows. */
-    private static final long STACK_BYTES = 8 << 20;
+    /** Enough for the engine's {@code DepthGuard}, and the deepest recursion that the sandbox allows. */
+    public static final long STACK_BYTES = 32 << 20;
 
     final Sandbox sandbox = new Sandbox();
 
