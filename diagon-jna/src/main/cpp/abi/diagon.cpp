@@ -14,6 +14,8 @@
 #include "abi/signal_stack.h"
 #include "analysis/library_tokens.h"
 #include "base/allocation_guard.h"
+#include "base/cancellation.h"
+#include "base/depth_guard.h"
 #include "base/error.h"
 #include "base/group_memory.h"
 #include "base/memory.h"
@@ -41,6 +43,7 @@
 namespace {
 
 using namespace diagon::v1;  // NOLINT: the protobuf messages
+using diagon::AllocationGuard;
 using diagon::Error;
 using diagon::ErrorCode;
 
@@ -175,6 +178,9 @@ int32_t guarded_without_pin(F&& body) noexcept {
   } catch (const diagon::RemoteFailure& failure) {
     set_last_error(failure.what());
     return static_cast<int32_t>(failure.code);
+  } catch (const diagon::Cancelled& cancelled) {
+    set_last_error(cancelled.what());
+    return static_cast<int32_t>(ErrorCode::kTaskCancelled);
   } catch (const std::bad_alloc&) {
     set_last_error(diagon::kMemoryExhausted);
     return static_cast<int32_t>(ErrorCode::kCircuitBreaking);
@@ -197,11 +203,18 @@ int32_t guarded(F&& body) noexcept {
 
 // For calls that change no shard, so that any of their allocations may fail.
 template <typename F>
-int32_t guarded_read(F&& body) noexcept {
+int32_t guarded_read(F&& body, const volatile int32_t* cancelled = nullptr) noexcept {
   return guarded([&] {
-    const diagon::AllocationGuard guard;
+    AllocationGuard::admit_call();
+    const diagon::CancellationScope cancellation(cancelled);
+    const AllocationGuard guard;
     body();
   });
+}
+
+// A replay only restores what the node has had.
+void admit(const WriteBatch& batch) {
+  if (batch.origin() == PRIMARY) AllocationGuard::admit_growth();
 }
 
 template <typename Message>
@@ -217,7 +230,7 @@ Message decode(const uint8_t* bytes, int64_t length) {
 // caller frees.
 uint8_t* response_buffer(size_t size, diagon_buffer* out) {
   if (out->data == nullptr || out->length < 0 || size > static_cast<uint64_t>(out->length)) {
-    diagon::AllocationGuard::admit(size);
+    AllocationGuard::admit(size);
     auto* data = static_cast<uint8_t*>(std::malloc(size == 0 ? 1 : size));
     if (data == nullptr) throw std::bad_alloc();
     out->data = data;
@@ -266,14 +279,21 @@ int32_t diagon_shard_open(const uint8_t* path, int64_t path_length, const uint8_
                           diagon_shard* out) noexcept {
   return guarded([&] {
     const auto decoded = decode<ShardConfig>(config, config_length);
-    *out = shards().add(
-        std::make_shared<diagon::Shard>(std::string(view(path, path_length)), decoded, cache_or_null(decoded.cache())));
+    decoded.committed() ? AllocationGuard::admit_call() : AllocationGuard::admit_growth();
+    auto shard = [&] {
+      const AllocationGuard guard(decoded.committed() ? AllocationGuard::Work::kEssential
+                                                      : AllocationGuard::Work::kBackground);
+      return std::make_shared<diagon::Shard>(std::string(view(path, path_length)), decoded,
+                                             cache_or_null(decoded.cache()));
+    }();
+    *out = shards().add(std::move(shard));
   });
 }
 
 int32_t diagon_combine(const uint8_t* request, int64_t request_length) noexcept {
   return guarded_without_pin([&] {
     const auto decoded = decode<CombineRequest>(request, request_length);
+    const AllocationGuard guard(AllocationGuard::Work::kBackground);
     diagon::combine(decoded, cache_or_null(decoded.cache()));
   });
 }
@@ -377,6 +397,7 @@ void diagon_set_no_disk_wait(int32_t enabled) noexcept {
   thread_local std::optional<diagon::NoDiskWait> scope;
   scope.reset();
   if (enabled != 0) scope.emplace();
+  diagon::DepthGuard::set_event_loop(enabled != 0);
 }
 
 void diagon_set_text_library(diagon_text_library library) noexcept { diagon::text_library::set(library); }
@@ -400,11 +421,20 @@ int32_t diagon_shard_close(diagon_shard shard) noexcept {
 }
 
 int32_t diagon_shard_apply_mapping(diagon_shard shard, const uint8_t* mapping, int64_t mapping_length) noexcept {
-  return guarded([&] { shards().get(shard)->apply_mapping(decode<IndexMapping>(mapping, mapping_length)); });
+  return guarded([&] {
+    const auto target = shards().get(shard);
+    const auto decoded = decode<IndexMapping>(mapping, mapping_length);
+    const bool is_newer = decoded.version() > target->schema()->mapping().version();
+    is_newer ? AllocationGuard::admit_growth() : AllocationGuard::admit_call();
+    target->apply_mapping(decoded);
+  });
 }
 
 int32_t diagon_shard_apply_analysis(diagon_shard shard, const uint8_t* analysis, int64_t analysis_length) noexcept {
-  return guarded([&] { shards().get(shard)->apply_analysis(decode<AnalysisSettings>(analysis, analysis_length)); });
+  return guarded([&] {
+    AllocationGuard::admit_growth();
+    shards().get(shard)->apply_analysis(decode<AnalysisSettings>(analysis, analysis_length));
+  });
 }
 
 int32_t diagon_shard_needs_prepare(diagon_shard shard, int32_t* out) noexcept {
@@ -414,8 +444,9 @@ int32_t diagon_shard_needs_prepare(diagon_shard shard, int32_t* out) noexcept {
 int32_t diagon_shard_prepare(diagon_shard shard, const uint8_t* batch, int64_t batch_length,
                              diagon_prepared* out) noexcept {
   return guarded([&] {
-    *out = prepared_batches().add(
-        shards().get(shard)->prepare(decode<WriteBatch>(batch, batch_length), diagon::index_percolator_query));
+    auto writes = decode<WriteBatch>(batch, batch_length);
+    admit(writes);
+    *out = prepared_batches().add(shards().get(shard)->prepare(std::move(writes), diagon::index_percolator_query));
   });
 }
 
@@ -428,6 +459,7 @@ int32_t diagon_shard_write(diagon_shard shard, const uint8_t* batch, int64_t bat
   return guarded([&] {
     auto target = shards().get(shard);
     auto writes = decode<WriteBatch>(batch, batch_length);
+    admit(writes);
     const auto prepared = writes.prepared() == 0 ? nullptr : prepared_batches().get(writes.prepared());
     write_response(target->write(std::move(writes), diagon::index_percolator_query, prepared.get()), out);
   });
@@ -435,10 +467,9 @@ int32_t diagon_shard_write(diagon_shard shard, const uint8_t* batch, int64_t bat
 
 int32_t diagon_shard_get(diagon_shard shard, const uint8_t* request, int64_t request_length,
                          diagon_buffer* out) noexcept {
-  return guarded([&] {
+  return guarded_read([&] {
     const auto open = shards().get(shard);
     const auto get = decode<GetRequest>(request, request_length);
-    const diagon::AllocationGuard guard;
     auto response = get.restriction().empty() ? open->get(get) : diagon::get_restricted(*open, get);
     diagon::add_stored_fields(*open, get, response);
     write_response(response, out);
@@ -463,13 +494,19 @@ int32_t diagon_view_close(diagon_view handle) noexcept {
 }
 
 int32_t diagon_shard_commit(diagon_shard shard, diagon_view handle) noexcept {
-  return guarded([&] { shards().get(shard)->commit(*views().get(handle)); });
+  return guarded([&] {
+    const AllocationGuard guard(AllocationGuard::Work::kEssential);  // it copies all tombstones
+    shards().get(shard)->commit(*views().get(handle));
+  });
 }
 
 int32_t diagon_transfer_open(diagon_shard shard, diagon_view handle, diagon_view base, diagon_transfer* out) noexcept {
   return guarded([&] {
-    *out = transfers().add(
-        shards().get(shard)->transfer(views().get(handle), base == 0 ? diagon::View() : *views().get(base)));
+    auto transfer = [&] {
+      const AllocationGuard guard(AllocationGuard::Work::kEssential);  // it copies tombstones
+      return shards().get(shard)->transfer(views().get(handle), base == 0 ? diagon::View() : *views().get(base));
+    }();
+    *out = transfers().add(std::move(transfer));
   });
 }
 
@@ -489,6 +526,7 @@ int32_t diagon_transfer_close(diagon_transfer transfer) noexcept {
 int32_t diagon_shard_install(diagon_shard shard, const uint8_t* description, int64_t description_length,
                              const uint8_t* path, int64_t path_length) noexcept {
   return guarded([&] {
+    AllocationGuard::admit_call();
     shards().get(shard)->install(decode<ShardView>(description, description_length),
                                  std::string(view(path, path_length)));
   });
@@ -568,10 +606,11 @@ int32_t diagon_searcher_close(diagon_searcher searcher) noexcept {
 
 int32_t diagon_search(diagon_searcher searcher, const uint8_t* request, int64_t request_length, uint32_t ordinal,
                       int64_t timeout_millis, const volatile int32_t* cancelled, diagon_buffer* out) noexcept {
-  return guarded_read([&] {
+  auto search = [&] {
     diagon::search(*searchers().get(searcher), view(request, request_length), ordinal, timeout_millis, cancelled,
                    response_writer(out));
-  });
+  };
+  return guarded_read(search, cancelled);
 }
 
 void diagon_search_usage(int64_t* out) noexcept {
@@ -581,16 +620,18 @@ void diagon_search_usage(int64_t* out) noexcept {
 
 int32_t diagon_fetch(diagon_searcher searcher, const uint8_t* spec, int64_t spec_length, const uint32_t* docs,
                      int64_t doc_count, diagon_buffer* out, const volatile int32_t* cancelled) noexcept {
-  return guarded_read([&] {
+  auto fetch = [&] {
     diagon::fetch(*searchers().get(searcher), view(spec, spec_length), docs, static_cast<size_t>(doc_count), cancelled,
                   response_writer(out));
-  });
+  };
+  return guarded_read(fetch, cancelled);
 }
 
 int32_t diagon_statistics(diagon_searcher searcher, const uint8_t* request, int64_t request_length,
-                          diagon_buffer* out) noexcept {
+                          const volatile int32_t* cancelled, diagon_buffer* out) noexcept {
   return guarded_read(
-      [&] { diagon::statistics(*searchers().get(searcher), view(request, request_length), response_writer(out)); });
+      [&] { diagon::statistics(*searchers().get(searcher), view(request, request_length), response_writer(out)); },
+      cancelled);
 }
 
 void diagon_script_set_host(diagon_script_host host) noexcept { diagon::set_script_host(host); }
@@ -629,7 +670,7 @@ void diagon_search_threads(int32_t threads) noexcept {
 }
 
 void diagon_memory_limit(int64_t bytes, int64_t process_bytes) noexcept {
-  diagon::AllocationGuard::set_process_limit(static_cast<uint64_t>(process_bytes < 0 ? 0 : process_bytes));
+  AllocationGuard::set_process_limit(static_cast<uint64_t>(process_bytes < 0 ? 0 : process_bytes));
   diagon::native_memory::set_limit(static_cast<uint64_t>(bytes < 0 ? 0 : bytes));
   // By default the allocator raises both thresholds when large buffers are freed, and then keeps up to 64 MB in each
   // arena. With lower thresholds, the kernel would have to clear new pages for every search that needs more memory.

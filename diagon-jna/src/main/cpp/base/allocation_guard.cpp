@@ -4,29 +4,36 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include <algorithm>
 #include <atomic>
 #include <cstdio>
 #include <cstdlib>
+#include <ctime>
 #include <new>
 
+#include "base/cancellation.h"
 #include "base/group_memory.h"
 #include "base/scheduler.h"
 
 namespace diagon {
 namespace {
 
+using Work = AllocationGuard::Work;
+
 // A check takes about 10 us, and filling this many bytes takes milliseconds.
 constexpr size_t kCheckInterval = size_t{8} << 20;
+constexpr size_t kAdmissionInterval = size_t{1} << 20;
 constexpr size_t kUnguarded = SIZE_MAX;
 
 std::atomic<uint64_t> process_limit{0};
 thread_local size_t bytes_until_check = kUnguarded;
 thread_local uint64_t allocated_bytes = 0;
-thread_local bool is_guarded = false, is_essential = false;
+thread_local bool is_guarded = false;
+thread_local Work guarded_work = Work::kRequest;
 constinit thread_local GroupMemory group_memory;
 
 GroupMemory& open_group_memory() noexcept {
-  if (!group_memory.is_open()) group_memory.open(scheduler::group(), !is_essential);
+  if (!group_memory.is_open()) group_memory.open(scheduler::group(), guarded_work == Work::kRequest);
   return group_memory;
 }
 
@@ -40,12 +47,41 @@ uint64_t anonymous_bytes() noexcept {
   return (resident - mapped) * static_cast<uint64_t>(sysconf(_SC_PAGESIZE));
 }
 
+// Includes the pages that large work has allocated and not touched yet. The rest of the process is not measured apart:
+// it keeps its last size as long as the resident memory allows that.
+uint64_t expected_bytes() noexcept {
+  static std::atomic<uint64_t> rest{0};
+  const uint64_t resident = anonymous_bytes(), held = GroupMemory::total(false);
+  return (rest = std::clamp(rest.load(), resident - std::min(resident, held), resident)) + held;
+}
+
+uint64_t with_reserve(uint64_t limit) noexcept { return limit + limit / 16; }
+
+void admit_small(bool uses_reserve, uint64_t& next_check) {
+  if (allocated_bytes < next_check) return;
+  const uint64_t limit = process_limit.load(std::memory_order_relaxed);
+  auto fits = [&] {
+    const uint64_t resident = anonymous_bytes();
+    if (resident > with_reserve(limit)) GroupMemory::revoke_largest();
+    return resident <= (uses_reserve ? with_reserve(limit) : limit) + GroupMemory::total(true);
+  };
+  // A trim walks the whole heap, so refused calls share one in each second.
+  static std::atomic<time_t> trimmed{0};
+  auto trim = [] {
+    const time_t now = std::time(nullptr);
+    return trimmed.exchange(now) != now && malloc_trim(0) != 0;
+  };
+  if (limit != 0 && !fits() && !(trim() && fits())) throw std::bad_alloc();
+  next_check = allocated_bytes + kAdmissionInterval;
+}
+
 void check_process(size_t wanted) {
   uint64_t limit = process_limit.load(std::memory_order_relaxed);
-  if (is_essential) limit += limit / 16;
-  auto fits = [&] { return limit == 0 || (wanted <= limit && anonymous_bytes() <= limit - wanted); };
+  if (guarded_work == Work::kEssential) limit = with_reserve(limit);
+  auto fits = [&] { return limit == 0 || (wanted <= limit && expected_bytes() <= limit - wanted); };
   bytes_until_check = is_guarded ? kCheckInterval : kUnguarded;  // so destructors may allocate after a refusal
   if (!is_guarded) return;
+  CancellationScope::check();
   GroupMemory& own = open_group_memory();
   if (own.is_revoked() || own.exceeds_enforced_share(wanted)) throw std::bad_alloc();
   // The allocator keeps freed memory, which must not count against a request.
@@ -59,7 +95,7 @@ void check_process(size_t wanted) {
 AllocationGuard::AllocationGuard(Work work) noexcept : is_outermost_(!is_guarded) {
   if (!is_outermost_) return;
   is_guarded = true;
-  is_essential = work == Work::kEssential;
+  guarded_work = work;
   bytes_until_check = kCheckInterval;
 }
 
@@ -75,6 +111,16 @@ AllocationGuard::Pause::~Pause() { bytes_until_check = bytes_until_check_; }
 
 void AllocationGuard::admit(size_t bytes) {
   if (bytes >= kCheckInterval) check_process(bytes);
+}
+
+void AllocationGuard::admit_growth() {
+  thread_local uint64_t next_check = 0;
+  admit_small(false, next_check);
+}
+
+void AllocationGuard::admit_call() {
+  thread_local uint64_t next_check = 0;
+  admit_small(true, next_check);
 }
 
 bool AllocationGuard::reclaim(uint64_t wanted) noexcept { return is_guarded && open_group_memory().reclaim(wanted); }
@@ -96,7 +142,7 @@ static constexpr size_t kHugePage = size_t{2} << 20;
 // The allocator maps each large array anew. In a virtual machine, the faults of its small pages took 1.5 ms for each
 // MB. The price of huge pages is up to one of them that an array has reserved and does not use.
 [[gnu::noinline]] static void* allocate_large(size_t size) noexcept {
-  if (!diagon::is_guarded || diagon::is_essential) return std::malloc(size);
+  if (!diagon::is_guarded || diagon::guarded_work != diagon::Work::kRequest) return std::malloc(size);
   void* memory = nullptr;
   if (posix_memalign(&memory, kHugePage, size) != 0) return nullptr;
   madvise(memory, size, MADV_HUGEPAGE);
@@ -109,15 +155,29 @@ static constexpr size_t kHugePage = size_t{2} << 20;
   return memory;
 }
 
-void* operator new(size_t size) {
-  diagon::allocated_bytes += size;
-  if (size < diagon::bytes_until_check)
-    diagon::bytes_until_check -= size;
-  else
-    diagon::check_process(size);
+[[gnu::always_inline]] static inline void* allocate(size_t size) {
   void* memory = size < 2 * kHugePage ? std::malloc(size == 0 ? 1 : size) : allocate_large(size);
   if (memory == nullptr) throw std::bad_alloc();
   return diagon::GroupMemory::is_any_open() ? charge(memory, 1) : memory;
+}
+
+[[gnu::noinline]] static void* allocate_checked(size_t size) {
+  diagon::check_process(size);
+  void* memory = allocate(size);
+  try {
+    if (size >= diagon::kCheckInterval) diagon::check_process(0);  // another thread may have passed at the same time
+  } catch (const std::bad_alloc&) {
+    std::free(charge(memory, -1));
+    throw;
+  }
+  return memory;
+}
+
+void* operator new(size_t size) {
+  diagon::allocated_bytes += size;
+  if (size >= diagon::bytes_until_check) return allocate_checked(size);
+  diagon::bytes_until_check -= size;
+  return allocate(size);
 }
 
 void operator delete(void* memory) noexcept {
@@ -127,6 +187,14 @@ void operator delete(void* memory, size_t) noexcept { operator delete(memory); }
 
 // In a JVM, those of libstdc++ would not call the functions above.
 void* operator new[](size_t size) { return operator new(size); }
+void* operator new[](size_t size, const std::nothrow_t& tag) noexcept { return operator new(size, tag); }
+void* operator new(size_t size, const std::nothrow_t&) noexcept {
+  try {
+    return operator new(size);
+  } catch (const std::bad_alloc&) {
+    return nullptr;
+  }
+}
 void operator delete[](void* memory) noexcept { operator delete(memory); }
 void operator delete[](void* memory, size_t) noexcept { operator delete(memory); }
 

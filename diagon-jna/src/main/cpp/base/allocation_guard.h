@@ -14,12 +14,14 @@ inline constexpr const char* kMemoryExhausted =
 // the limit after every 8 MB. From the first comparison on, it also charges its GroupMemory. Above the limit, an
 // allocation of the group furthest above its share throws std::bad_alloc.
 //
-// So small requests are never refused. The guarded code must not change state that outlives it, unless it is
-// exception-safe. Builds with sanitizers keep their own operator new, and count nothing.
+// So a guard never refuses small work; admit_growth and admit_call bound the sum of what such work keeps. The guarded
+// code must not change state that outlives it, unless it is exception-safe. Builds with sanitizers keep their own
+// operator new, and count nothing.
 class AllocationGuard {
  public:
-  // Essential work may exceed the limit by a sixteenth, so that large requests do not make it fail.
-  enum class Work { kRequest, kEssential };
+  // Only a request loses its memory to another group. Essential work may exceed the limit by a sixteenth, so that
+  // large requests do not make it fail.
+  enum class Work { kRequest, kBackground, kEssential };
 
   explicit AllocationGuard(Work work = Work::kRequest) noexcept;
   ~AllocationGuard();
@@ -40,6 +42,12 @@ class AllocationGuard {
   // Within a guard: throws std::bad_alloc unless the process has room for this many bytes, which the thread will
   // allocate later or with malloc.
   static void admit(size_t bytes);
+
+  // These precede a call, and throw std::bad_alloc if the process is full without its large requests: the first at the
+  // limit, the second a sixteenth above it. So writes and new shards end before searches do. They measure the process
+  // once for each MB that the thread has allocated.
+  static void admit_growth();
+  static void admit_call();
 
   // See GroupMemory::reclaim. Returns false outside of a guard.
   static bool reclaim(uint64_t wanted) noexcept;

@@ -46,6 +46,24 @@ int64_t GroupMemory::bytes_of(int64_t key) noexcept {
   return sum_of(key);
 }
 
+uint64_t GroupMemory::total(bool only_revocable) noexcept {
+  const std::lock_guard lock(group_list_mutex);
+  int64_t sum = 0;
+  for (const GroupMemory* each = first_; each != nullptr; each = each->next_) {
+    if (each->is_revocable_ || !only_revocable) sum += each->bytes_;
+  }
+  return static_cast<uint64_t>(sum);
+}
+
+void GroupMemory::revoke_largest() noexcept {
+  const std::lock_guard lock(group_list_mutex);
+  GroupMemory* victim = nullptr;
+  for (GroupMemory* each = first_; each != nullptr; each = each->next_) {
+    if (each->is_revocable_ && (victim == nullptr || each->bytes_ > victim->bytes_)) victim = each;
+  }
+  if (victim != nullptr) victim->is_revoked_ = true;
+}
+
 double GroupMemory::excess() const noexcept {
   return static_cast<double>(sum_of(group_.key)) - group_.memory_share * static_cast<double>(native_memory::limit());
 }

@@ -31,7 +31,11 @@ class GroupMemory {
   // Returns false if there is none, or if it takes over a second.
   bool reclaim(uint64_t wanted) noexcept;
 
+  // Revokes the largest request, and does not wait for its end.
+  static void revoke_largest() noexcept;
+
   static int64_t bytes_of(int64_t key) noexcept;
+  static uint64_t total(bool only_revocable) noexcept;
 
  private:
   // These need the mutex of the list.

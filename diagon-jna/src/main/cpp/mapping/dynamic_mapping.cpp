@@ -232,6 +232,8 @@ bool MissingFields::infer(const std::string& path, const element& value) {
   if (const v1::DynamicTemplate* chosen = find_template(mapping, path, type)) {
     field = chosen->mapping();
     substitute(field, name, type);
+    if ((path_bytes_ += field.ByteSizeLong()) > kMaxPathBytes)  // each field is a copy of its template
+      reject_argument("the new fields of the document are too many or too large");
     field.set_name(name);
     if (chosen->type_from_value()) set_default_type(field, type);
   } else {

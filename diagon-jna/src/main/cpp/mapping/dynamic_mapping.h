@@ -43,7 +43,7 @@ class MissingFields {
   const MappingLimits limits_;
   v1::IndexMapping& missing_;
   size_t fields_;                                              // number of fields in the mapping and in missing_
-  size_t path_bytes_ = 0;                                      // of the keys of places_
+  size_t path_bytes_ = 0;                                      // of the keys of places_, and of applied templates
   std::unordered_map<std::string, v1::FieldMapping*> places_;  // mappings in missing_ by path
 };
 

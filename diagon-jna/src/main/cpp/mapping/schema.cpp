@@ -9,6 +9,7 @@
 #include <set>
 #include <utility>
 
+#include "base/allocation_guard.h"
 #include "base/depth_guard.h"
 #include "base/error.h"
 #include "base/text_library.h"
@@ -76,8 +77,10 @@ void check_template(const v1::DynamicTemplate& given, const AnalyzerRegistry& an
 
 }  // namespace
 
-Schema::Schema(v1::IndexMapping mapping, std::shared_ptr<const AnalyzerRegistry> analyzers)
+Schema::Schema(v1::IndexMapping mapping, std::shared_ptr<const AnalyzerRegistry> analyzers) try
     : mapping_(std::move(mapping)), analyzers_(std::move(analyzers)) {
+  // Each analyzer copies its stop words, so a small definition may be large here.
+  const AllocationGuard guard(AllocationGuard::Work::kBackground);
   ObjectDef root;
   if (mapping_.dynamic() != v1::DYNAMIC_UNSPECIFIED) root.dynamic = mapping_.dynamic();
   root.enabled = !mapping_.has_enabled() || mapping_.enabled();
@@ -100,6 +103,8 @@ Schema::Schema(v1::IndexMapping mapping, std::shared_ptr<const AnalyzerRegistry>
   field_count_ += objects_.size() - 1;
   find_members();
   find_stored_paths();
+} catch (const std::bad_alloc&) {
+  throw Error(ErrorCode::kCircuitBreaking, kMemoryExhausted);
 }
 
 void Schema::find_members() {

@@ -4,6 +4,7 @@
 #include <string>
 
 #include "base/allocation_guard.h"
+#include "base/cancellation.h"
 #include "base/scheduler.h"
 #include "mapping/schema.h"
 #include "query/script/derived_field.h"
@@ -40,7 +41,10 @@ Deadline::Deadline(int64_t timeout_millis, const volatile int32_t* cancelled)
 bool Deadline::expired() const {
   do {
     if (limited_ && std::chrono::steady_clock::now() >= end_) noticed_ = true;
-    if (cancelled_ == nullptr) break;  // the work of no single request, which may hold a lock
+    if (cancelled_ == nullptr) {  // the work of no single request, which may hold a lock
+      CancellationScope::check();
+      break;
+    }
     if (*cancelled_ != 0) throw Error(ErrorCode::kTaskCancelled, "task cancelled");
     AllocationGuard::check_revoked();
   } while (!noticed_ && !scheduler::await_turn());

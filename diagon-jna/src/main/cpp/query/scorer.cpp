@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/cancellation.h"
 #include "query/scorers/batch.h"
 
 namespace diagon {
@@ -74,8 +75,10 @@ std::optional<float> score_of(Scorer& scorer, uint32_t doc, bool scores) {
 }
 
 void add_matches(Scorer& scorer, BitSet& bits) {
-  for (uint32_t from = 0; from < bits.size(); from += kBatch)
+  for (uint32_t from = 0; from < bits.size(); from += kBatch) {
+    CancellationScope::check();
     scorer.into_bit_set(from, std::min(from + kBatch, bits.size()), bits.words() + from / 64);
+  }
 }
 
 BitSet matching_docs(const Weight& weight, const SegmentReader& reader, size_t segment) {

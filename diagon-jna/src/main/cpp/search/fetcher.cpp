@@ -7,6 +7,7 @@
 #include <string>
 #include <vector>
 
+#include "base/cancellation.h"
 #include "encoding/packing.h"
 #include "mapping/schema.h"
 #include "mapping/source_filter.h"
@@ -201,6 +202,7 @@ void DocumentFetcher::Parts::add(const HitDocuments& hits, StoredDocument& store
   if (has_steps() || hits.may_have_ignored_fields()) run_steps(hits.segment(), hits.doc(), stored, out);
   if (!spec.source()) return;
   step("source", true, [&] {
+    CancellationScope::check();
     if (filtering && !stored.source.empty())
       out.set_source(filtering->apply(stored.source, nested ? context.nested->path : ""));
     else
@@ -209,6 +211,7 @@ void DocumentFetcher::Parts::add(const HitDocuments& hits, StoredDocument& store
 }
 
 void DocumentFetcher::Parts::run_steps(size_t segment, uint32_t doc, StoredDocument& stored, v1::FetchedDocument& out) {
+  CancellationScope::check();
   const v1::IndexMapping& mapping = context.schema().mapping();
   if (!spec.fields().empty() && mapping.has_source_enabled() && !mapping.source_enabled())
     reject_argument("Unable to retrieve the requested [fields] since _source is disabled in the mappings for index [" +

@@ -96,6 +96,9 @@ class MessageSpace {
     options.initial_block = block;
     options.initial_block_size = size;
     options.max_block_size = 64 << 10;  // for pages with many hits
+    // In a JVM, the library of protobuf would not call the engine's operator new.
+    options.block_alloc = [](size_t bytes) { return ::operator new(bytes); };
+    options.block_dealloc = [](void* memory, size_t) { ::operator delete(memory); };
     return options;
   }
 

@@ -11,6 +11,7 @@
 
 #include "analysis/library_tokens.h"
 #include "base/allocation_guard.h"
+#include "base/cancellation.h"
 #include "base/scheduler.h"
 #include "search/usage.h"
 
@@ -63,7 +64,8 @@ class HelperThreads {
       if (search == nullptr) return false;
       threads_.reserve(threads_.size() + 1);
       threads_.push_back(std::async(std::launch::async, run, std::ref(queue_), std::move(search), first,
-                                    scheduler::group(), ::gettid(), std::make_unique<SearchingThread>()));
+                                    scheduler::group(), ::gettid(), CancellationScope::flag(),
+                                    std::make_unique<SearchingThread>()));
       return true;
     } catch (const std::exception&) {  // memory or threads are short
       return false;
@@ -75,9 +77,10 @@ class HelperThreads {
 
  private:
   static SearchUsage run(SliceQueue& queue, const SliceSearch& search, const Slice& first, diagon_group group,
-                         id_t parent, std::unique_ptr<SearchingThread>) {
+                         id_t parent, const volatile int32_t* cancelled, std::unique_ptr<SearchingThread>) {
     scheduler::adopt(group);
     const AnalysisScope scope;
+    const CancellationScope cancellation(cancelled);
     const AllocationGuard guard;
     try {
       for (std::optional<Slice> slice = first; slice; slice = queue.next()) {

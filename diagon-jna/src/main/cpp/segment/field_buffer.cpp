@@ -66,8 +66,8 @@ uint32_t FieldBuffer::begin_postings(uint32_t doc) {
 void FieldBuffer::set_length(uint32_t length) {
   length_ = length;
   if (!has_norms_) return;
-  lengths_.resize(doc_ + size_t{1});
-  lengths_[doc_] = encode_length(length);
+  lengths_.resize(log_.doc_count());
+  lengths_.back() = encode_length(length);
 }
 
 void FieldBuffer::add_tokens(std::span<const ParsedDocuments::Token> tokens, const ParsedDocuments& documents) {
@@ -168,8 +168,8 @@ void FieldBuffer::write_terms(std::string_view name, uint32_t max_doc, const std
 void FieldBuffer::write_log(std::string_view name, uint32_t max_doc, const std::vector<uint32_t>& order,
                             const std::vector<uint32_t>& old_to_new, SectionWriter& out) const {
   std::vector<uint8_t> lengths(has_norms_ ? max_doc : 0);
-  for (uint32_t doc = 0; doc < lengths_.size(); ++doc)
-    lengths[old_to_new.empty() ? doc : old_to_new[doc]] = lengths_[doc];
+  for (size_t i = 0; i < lengths_.size(); ++i)
+    lengths[old_to_new.empty() ? log_.doc(i) : old_to_new[log_.doc(i)]] = lengths_[i];
   InvertedWriter writer(out, max_doc, options_, std::move(lengths));
   const OccurrenceLog::ByTerm by_term = log_.by_term(order);
   std::vector<OccurrenceLog::Occurrence> moved;

@@ -66,7 +66,7 @@ class FieldBuffer {
   // The postings of texts, features, and terms with frequencies. Those of other terms come from `values_`.
   OccurrenceLog log_;
   std::set<uint32_t> terms_of_doc_;  // only with ignores_repeats_
-  std::vector<uint8_t> lengths_;     // encoded field lengths by document
+  std::vector<uint8_t> lengths_;     // encoded field lengths of the documents in the log
   std::vector<DocValue> values_;     // kOrdinal: the values are term numbers
   const std::optional<VectorType> vector_type_;
   std::string vectors_;

@@ -30,6 +30,9 @@ class OccurrenceLog {
   }
 
   bool empty() const noexcept { return occurrences_ == 0; }
+  // The documents for which begin() was called.
+  size_t doc_count() const noexcept { return documents_.size(); }
+  uint32_t doc(size_t number) const noexcept { return documents_[number].doc; }
   // Includes what by_term() will need.
   size_t memory_bytes() const noexcept {
     return words_ * sizeof(uint32_t) + occurrences_ * sizeof(Occurrence) + documents_.size() * sizeof(Document);

@@ -429,7 +429,7 @@ bool ParsedDocuments::add(const Schema& schema, StoredDocument& document, const 
                                                      : AllocationGuard::Work::kRequest);
     if (builder_ == nullptr) builder_ = std::make_unique<Builder>(*this);
     if (!builder_->build(schema, document, options, missing)) return false;
-    // Indexing and flushing must not fail halfway, so their memory is checked now.
+    // Lack of memory fails the shard during indexing, and delays a refresh. So their memory is checked now.
     AllocationGuard::admit((values_.size() - undo.values + tokens_.size() - undo.tokens) * kMaxIndexedBytes +
                            3 * (bytes_.size() - undo.bytes));
     builder_->add_document(schema, document);

@@ -5,6 +5,7 @@
 #include <algorithm>
 #include <chrono>
 
+#include "base/allocation_guard.h"
 #include "base/error.h"
 #include "mapping/schema.h"
 #include "segment/query_cache.h"
@@ -206,8 +207,13 @@ void Shard::write_frozen() {
   if (frozen_->removed < documents.doc_count()) {
     FileWriter file(path);
     SectionWriter sections(file);
-    old_to_new = documents.write_segment(merge_options_.sort, record_options(frozen_->segments), sections);
-    sections.finish();
+    try {
+      const AllocationGuard guard(AllocationGuard::Work::kEssential);
+      old_to_new = documents.write_segment(merge_options_.sort, record_options(frozen_->segments), sections);
+      sections.finish();
+    } catch (const std::bad_alloc&) {  // the buffer stays frozen, as on a full disk
+      throw Error(ErrorCode::kCircuitBreaking, kMemoryExhausted);
+    }
     file.close();
     core = std::make_shared<const SegmentCore>(name, SectionFile::map_written(path, segment_path(directory_, name)));
   }

@@ -1,5 +1,6 @@
 #include <algorithm>
 
+#include "base/allocation_guard.h"
 #include "base/error.h"
 #include "shard/shard.h"
 #include "store/directory.h"
@@ -103,9 +104,12 @@ void Shard::run_merge(RunningMerge& running, const std::vector<Segment>& inputs,
   const std::string name = running.output, path = unfinished_path(directory_, name);
   FileWriter file(path, &running.rate);
   SectionWriter sections(file);
-  const DocMap doc_map =
-      merge_segments(with_local_files(inputs), {record_options(all), merge_options_.sort, reorder, schema()}, sections);
-  sections.finish();
+  const DocMap doc_map = [&, local = with_local_files(inputs)] {
+    const AllocationGuard guard(AllocationGuard::Work::kBackground);
+    DocMap merged = merge_segments(local, {record_options(all), merge_options_.sort, reorder, schema()}, sections);
+    sections.finish();
+    return merged;
+  }();
   file.close();
   std::shared_ptr<const ShardSnapshot> replaced;
   try {

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <ranges>
 
+#include "base/allocation_guard.h"
 #include "base/error.h"
 #include "base/feature_level.h"
 #include "base/utf8.h"
@@ -113,6 +114,7 @@ v1::WriteBatchResult Shard::write(v1::WriteBatch batch, QueryIndexer index_query
   if (has_remote_segments_) load_ids(ids_of(batch.operations()));
   refresh_if_full(max_bytes);  // fails before anything is written
   if (batch.origin() == v1::PRIMARY && replayed_.schema) replayed_ = {};
+  bool may_refresh = true;
   for (auto& operation : *batch.mutable_operations()) {
     if (batch.origin() == v1::HISTORY && !operation.definition().empty() && operation.definition() != replayed_.bytes)
       replayed_ = LoggedDefinition::parse(operation.definition(), *schema(), name_.index);
@@ -136,9 +138,10 @@ v1::WriteBatchResult Shard::write(v1::WriteBatch batch, QueryIndexer index_query
       failures.describe(Error(failure.code, failure.what()), *result.mutable_failure());
     }
     try {
-      refresh_if_full(max_bytes);
+      if (may_refresh) refresh_if_full(max_bytes);
     } catch (const Error& error) {
-      if (error.code() != ErrorCode::kDiskFull) throw;  // the batch is in the buffer; the next one fails
+      if (error.code() != ErrorCode::kDiskFull && error.code() != ErrorCode::kCircuitBreaking) throw;
+      may_refresh = false;  // the batch is in the buffer; the next one fails
     }
   }
   if (results.has_mapping_update() && batch.origin() == v1::PRIMARY && !has_remote_segments_) {
@@ -225,7 +228,14 @@ bool Shard::apply(v1::WriteOperation& operation, const v1::WriteBatch& batch, Pa
       if (logged_.schema != used) logged_ = LoggedDefinition::of(used);
       result.set_definition(logged_.bytes);
     }
-    buffer_->documents.index(parsed ? parsing.prepared->documents() : parsing.own, parsed.value_or(0));
+    try {
+      const AllocationGuard guard(AllocationGuard::Work::kEssential);
+      buffer_->documents.index(parsed ? parsing.prepared->documents() : parsing.own, parsed.value_or(0));
+    } catch (const std::bad_alloc&) {
+      state.lock();
+      closed_ = true;  // the buffer has half of the document, so no refresh may write it
+      throw Error(ErrorCode::kIo, kMemoryExhausted);
+    }
     if (logs_definition) buffer_->logged = used;
     state.lock();
   }

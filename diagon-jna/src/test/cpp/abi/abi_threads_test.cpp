@@ -80,7 +80,7 @@ void search(diagon_shard shard) {
     EXPECT_EQ(response.top_hits().total_hits(), static_cast<uint64_t>(kIds));
     EXPECT_EQ(response.fetched().documents_size(), 5);
     diagon_buffer_free(&out);
-    ASSERT_EQ(diagon_statistics(searcher, bytes(request), length(request), &out), DIAGON_OK);
+    ASSERT_EQ(diagon_statistics(searcher, bytes(request), length(request), nullptr, &out), DIAGON_OK);
     diagon_buffer_free(&out);
   };
   std::thread other(once);

@@ -2,9 +2,16 @@
 
 #include <gtest/gtest.h>
 #include <malloc.h>
+#include <unistd.h>
 
+#include <fstream>
+#include <thread>
+
+#include "abi/arguments.h"
 #include "base/allocation_guard.h"
+#include "base/cancellation.h"
 #include "base/error.h"
+#include "diagon/diagon.h"
 #include "query/context.h"
 #include "shard/shard.h"
 #include "store/temporary_directory.h"
@@ -130,6 +137,22 @@ TEST_F(MemoryTest, AnAcknowledgedDocumentThatDoesNotFitFailsItsBatch) {
   EXPECT_THROW(shard.write(batch), std::bad_alloc);
 }
 
+v1::WriteBatch batch_of(const std::string& source, int count = 1, const std::string& id_prefix = "") {
+  v1::WriteBatch batch;
+  for (int i = 0; i < count; ++i) {
+    batch.add_operations()->set_id(id_prefix + std::to_string(i));
+    batch.mutable_operations(i)->set_source(source);
+  }
+  return batch;
+}
+
+uint64_t resident_bytes() {
+  malloc_trim(0);
+  uint64_t size = 0, resident = 0, mapped = 0;
+  std::ifstream("/proc/self/statm") >> size >> resident >> mapped;
+  return (resident - mapped) * static_cast<uint64_t>(sysconf(_SC_PAGESIZE));
+}
+
 // Returns the bytes that the work has allocated and not freed.
 int64_t kept_bytes(const std::function<void()>& work) {
   auto allocated = [] { return static_cast<int64_t>(mallinfo2().uordblks + mallinfo2().hblkhd); };
@@ -178,6 +201,90 @@ TEST_F(MemoryTest, AWriteBufferGrowsLinearlyWithTheMapping) {
   batch.add_operations()->set_id("a");
   batch.mutable_operations(0)->set_source("{}");
   EXPECT_LT(kept_bytes([&] { shard.write(batch); }), 2'000'000);
+}
+
+TEST_F(MemoryTest, AWriteBufferHasNoLengthsForDocumentsWithoutTheField) {
+  TemporaryDirectory directory;
+  v1::ShardConfig config;
+  std::string all_fields = "{";
+  for (int i = 0; i < 500; ++i) {
+    auto* field = config.mutable_mapping()->add_properties();
+    field->set_name("t" + std::to_string(i));
+    field->set_type(v1::TEXT);
+    all_fields += (i == 0 ? "\"" : ",\"") + field->name() + "\":\"a\"";
+  }
+  Shard shard(directory.path(), config);
+  shard.write(batch_of("{}", 20'000));
+  EXPECT_LT(kept_bytes([&] { shard.write(batch_of(all_fields + "}")); }), 2'000'000);
+}
+
+TEST_F(MemoryTest, MemoryThatIsAllocatedAndNotTouchedCounts) {
+  AllocationGuard::set_process_limit(resident_bytes() + (300 << 20));
+  const AllocationGuard guard;
+  std::vector<char> first, second;
+  first.reserve(200 << 20);
+  EXPECT_THROW(second.reserve(200 << 20), std::bad_alloc);
+}
+
+TEST_F(MemoryTest, AllocationsEndACancelledRequest) {
+  const volatile int32_t flag = 1;
+  const CancellationScope cancellation(&flag);
+  const AllocationGuard guard;
+  EXPECT_THROW(std::vector<std::string>(20'000, std::string(1024, 'x')), Cancelled);
+}
+
+TEST_F(MemoryTest, AFullProcessRefusesSmallWritesBeforeSmallReads) {
+  TemporaryDirectory directory;
+  const std::string& path = directory.path();
+  diagon_shard shard = 0;
+  ASSERT_EQ(diagon_shard_open(bytes(path), length(path), bytes(""), 0, &shard), DIAGON_OK);
+  auto call = [shard](auto function, const std::string& request) {
+    int32_t code = 0;
+    diagon_buffer out{};
+    // A new thread measures the process at once.
+    std::thread([&] { code = function(shard, bytes(request), length(request), &out); }).join();
+    diagon_buffer_free(&out);
+    return code;
+  };
+  const std::string write = batch_of("{}").SerializeAsString(), kept(200 << 20, 'x');
+  constexpr auto kRefused = static_cast<int32_t>(ErrorCode::kCircuitBreaking);
+  AllocationGuard::set_process_limit(resident_bytes() - (5 << 20));
+  EXPECT_EQ(call(diagon_shard_write, write), kRefused);
+  EXPECT_EQ(call(diagon_shard_get, ""), DIAGON_OK);
+  AllocationGuard::set_process_limit(resident_bytes() / 2);
+  EXPECT_EQ(call(diagon_shard_get, ""), kRefused);
+  AllocationGuard::set_process_limit(resident_bytes() * 2);
+  EXPECT_EQ(call(diagon_shard_write, write), DIAGON_OK);
+  EXPECT_EQ(diagon_shard_close(shard), DIAGON_OK);
+}
+
+TEST_F(MemoryTest, ARefreshOrMergeWithoutMemoryFailsAndLosesNothing) {
+  TemporaryDirectory directory;
+  Shard shard(directory.path(), v1::ShardConfig());
+  for (const char* prefix : {"a", "b"}) {
+    shard.write(batch_of("{" + std::string(10 << 20, ' ') + "}", 1, prefix));
+    AllocationGuard::set_process_limit(1);
+    EXPECT_THROW(shard.refresh(), Error);
+    AllocationGuard::set_process_limit(0);
+    EXPECT_TRUE(shard.refresh());
+  }
+  AllocationGuard::set_process_limit(1);
+  EXPECT_THROW(shard.force_merge(1, false), std::bad_alloc);
+  AllocationGuard::set_process_limit(0);
+  shard.force_merge(1, false);
+  EXPECT_EQ(shard.stats().segments(), 1u);
+  EXPECT_EQ(shard.stats().docs(), 2u);
+}
+
+TEST_F(MemoryTest, ATemplateDoesNotMultiplyWithoutLimit) {
+  TemporaryDirectory directory;
+  v1::ShardConfig config;
+  auto* field = config.mutable_mapping()->add_dynamic_templates()->mutable_mapping();
+  field->set_type(v1::KEYWORD);
+  field->mutable_null_value()->set_string_value(std::string(800'000, 'x'));
+  Shard shard(directory.path(), config);
+  EXPECT_TRUE(shard.write(batch_of(R"({"a":"x"})")).has_mapping_update());
+  EXPECT_FALSE(shard.write(batch_of(R"({"a":"x","b":"x","c":"x"})")).has_mapping_update());
 }
 
 #endif

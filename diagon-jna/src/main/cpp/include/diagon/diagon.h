@@ -17,7 +17,7 @@
 #define DIAGON_API __attribute__((visibility("default")))
 #define DIAGON_OK 0
 /* Changes whenever the signature or the meaning of a function changes. */
-#define DIAGON_ABI_VERSION 20
+#define DIAGON_ABI_VERSION 21
 
 #ifdef __cplusplus
 extern "C" {
@@ -196,7 +196,7 @@ DIAGON_API int32_t diagon_fetch(diagon_searcher searcher, const uint8_t* spec, i
                                 const volatile int32_t* cancelled) DIAGON_NOEXCEPT;
 /* ShardSearchRequest -> TermStatistics */
 DIAGON_API int32_t diagon_statistics(diagon_searcher searcher, const uint8_t* request, int64_t request_length,
-                                     diagon_buffer* out) DIAGON_NOEXCEPT;
+                                     const volatile int32_t* cancelled, diagon_buffer* out) DIAGON_NOEXCEPT;
 
 /*
  * The engine runs no code of users. It passes blocks of documents to a script host, which reads their columns and
@@ -246,7 +246,8 @@ DIAGON_API int32_t diagon_script_return(diagon_script_call* call, const uint8_t*
 DIAGON_API int64_t diagon_memory_bytes(int32_t category) DIAGON_NOEXCEPT;
 /* Limits the sum of all categories. Above the limit, requests fail with CIRCUIT_BREAKING. If buffered documents use
  * more than a quarter of it, they are written as segments. Large requests also fail while the resident memory
- * of the process, without mapped files, exceeds process_bytes. 0 means no limit. */
+ * of the process, without mapped files, exceeds process_bytes. If it does so without them, writes and new shards fail
+ * too, and a sixteenth above it all reads. 0 means no limit. */
 DIAGON_API void diagon_memory_limit(int64_t bytes, int64_t process_bytes) DIAGON_NOEXCEPT;
 
 /* The workload group of a request. */

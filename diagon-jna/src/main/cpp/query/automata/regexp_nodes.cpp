@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/cancellation.h"
 #include "base/error.h"
 #include "base/utf8.h"
 
@@ -219,6 +220,7 @@ RegexpNodes::Id RegexpNodes::derive_ready(Id id, std::span<const Id> needed, cha
 RegexpNodes::Id RegexpNodes::derive(Id start, char32_t c) {
   // A new round invalidates derived_ without clearing it. Within a round, a shared node is derived once.
   ++round_;
+  CancellationScope::check();
   derived_.resize(nodes_.size());
   std::vector<Id> open{start}, parts;
   while (!open.empty()) {

@@ -1,5 +1,6 @@
 #include "query/automata/wildcard.h"
 
+#include "base/cancellation.h"
 #include "query/automata/automaton_pattern.h"
 
 namespace diagon {
@@ -29,6 +30,8 @@ class WildcardAutomaton {
   // U+FFFD also matches invalid bytes, which a seek would skip.
   bool takes_rest(State at) const { return units_[at] == kAnySequence || units_[at] == 0xFFFD; }
   bool accepts(State at, std::string_view rest) const {
+    constexpr size_t kLongTerm = 256;  // the time may be quadratic
+    if (rest.size() > kLongTerm) CancellationScope::check();
     // On a mismatch only the last "*" takes one more character; earlier ones never need to.
     State after_star = 0;
     for (size_t read = 0, retry = 0; read < rest.size();) {

@@ -1,5 +1,6 @@
 #include "query/positions/evaluator.h"
 
+#include "base/cancellation.h"
 #include "query/positions/small_array.h"
 
 namespace diagon {
@@ -23,6 +24,7 @@ const Intervals& PositionEvaluator::evaluate(uint32_t source, PositionReader& re
   if (documents_[source] != document_) {
     documents_[source] = document_;
     result.clear();
+    CancellationScope::check();
     compute(sources_[source], reader, result);
   }
   return result;

@@ -6,6 +6,8 @@
 #include <numeric>
 #include <tuple>
 
+#include "base/cancellation.h"
+
 namespace diagon {
 
 std::vector<PhraseSlot> phrase_slots(const std::vector<std::vector<std::string>>& terms,
@@ -39,6 +41,7 @@ PhraseMatcher::PhraseMatcher(const std::vector<PhraseSlot>& slots, uint32_t slop
 }
 
 float PhraseMatcher::frequency() {
+  CancellationScope::check();
   for (PositionIterator& iterator : iterators_) iterator.next = 0;
   return slop_ == 0 || size() == 1 ? exact_frequency() : sloppy_frequency();
 }
@@ -72,6 +75,7 @@ bool PhraseMatcher::next_position(PositionIterator& iterator, int64_t& end) cons
 // Two iterators of a group must not be at the same token. Advances the lesser one until `current` is alone.
 bool PhraseMatcher::separate(size_t current, int64_t& end) {
   for (;;) {
+    CancellationScope::check();
     size_t other = iterators_.size();
     for (size_t i = 0; i < iterators_.size(); ++i) {
       if (i == current || iterators_[i].repeat_group != iterators_[current].repeat_group) continue;

@@ -9,7 +9,7 @@ import com.sun.jna.NativeLibrary;
  */
 final class DiagonLibrary {
     /** {@code DIAGON_ABI_VERSION} of the header that this class was written for. */
-    private static final int ABI_VERSION = 20;
+    private static final int ABI_VERSION = 21;
 
     static {
         Native.register(DiagonLibrary.class, NativeLibrary.getInstance("diagon"));
@@ -144,7 +144,8 @@ final class DiagonLibrary {
 
     static native int diagon_searcher_segments(long searcher, long outBuffer);
 
-    static native int diagon_statistics(long searcher, long request, long requestLength, long outBuffer);
+    static native int diagon_statistics(
+            long searcher, long request, long requestLength, long cancelled, long outBuffer);
 
     static native void diagon_script_set_host(long host);
 

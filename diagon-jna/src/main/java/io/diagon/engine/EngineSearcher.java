@@ -33,7 +33,7 @@ public interface EngineSearcher extends AutoCloseable {
     ByteString fetch(ByteString fetchSpec, int[] docs, Cancellation cancellation);
 
     /** Returns the {@code TermStatistics} of all terms that the query of a {@code ShardSearchRequest} scores. */
-    ByteString statistics(ByteString request);
+    ByteString statistics(ByteString request, Cancellation cancellation);
 
     /** Has only the segments that this searcher reads, and their time ranges; none if the engine has no files. */
     default EngineStats segments() {

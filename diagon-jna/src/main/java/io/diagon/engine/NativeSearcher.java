@@ -68,13 +68,15 @@ final class NativeSearcher implements EngineSearcher {
     }
 
     @Override
-    public ByteString statistics(ByteString request) {
+    public ByteString statistics(ByteString request, Cancellation cancellation) {
         try (NativeCall call = new NativeCall()) {
             NativeCall.Argument bytes = call.argument(request);
             NativeCall.Result answer = call.answer();
-            NativeCall.check(
-                    DiagonLibrary.diagon_statistics(searcher, bytes.address(), bytes.length(), answer.address()));
+            NativeCall.check(DiagonLibrary.diagon_statistics(
+                    searcher, bytes.address(), bytes.length(), cancellation.address(), answer.address()));
             return call.takeBytes(answer);
+        } finally {
+            Reference.reachabilityFence(cancellation);
         }
     }
 

@@ -135,7 +135,7 @@ record MemorySearcher(Snapshot snapshot) implements EngineSearcher {
     }
 
     @Override
-    public ByteString statistics(ByteString request) {
+    public ByteString statistics(ByteString request, Cancellation cancellation) {
         throw UnsupportedFeatures.failure("dfs_query_then_fetch");
     }
 

@@ -87,7 +87,12 @@ public final class ShardSearchGrpcService extends ShardSearchServiceGrpc.ShardSe
 
     @Override
     public void collectStatistics(NodeStatisticsRequest request, StreamObserver<NodeResponse> observer) {
-        Calls.answerShards(observer, breaker, request, request.getUser(), memory -> fetch.statistics(request, memory));
+        Calls.answerShards(
+                observer,
+                breaker,
+                request,
+                request.getUser(),
+                memory -> fetch.statistics(request, Calls.cancellation(), memory));
     }
 
     @Override

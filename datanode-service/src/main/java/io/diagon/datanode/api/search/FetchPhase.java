@@ -143,7 +143,8 @@ public final class FetchPhase {
     }
 
     /** Collects term statistics. Returns one future for each target, in the order of the request. */
-    public List<CompletableFuture<ShardResult>> statistics(NodeStatisticsRequest request, ResponseMemory memory) {
+    public List<CompletableFuture<ShardResult>> statistics(
+            NodeStatisticsRequest request, Cancellation cancellation, ResponseMemory memory) {
         Tasks tasks = new Tasks(request.getTargetsCount());
         return request.getTargetsList().stream()
                 .map(target -> answer(
@@ -156,7 +157,8 @@ public final class FetchPhase {
                                         return memory.read(
                                                 "<term_statistics>",
                                                 ByteString::size,
-                                                () -> lease.searcher().statistics(request.getShardSearchRequest()));
+                                                () -> lease.searcher()
+                                                        .statistics(request.getShardSearchRequest(), cancellation));
                                     }
                                 }))))
                 .toList();

@@ -246,8 +246,8 @@ public final class JournaledEngines implements EngineProvider {
             }
 
             @Override
-            public ByteString statistics(ByteString request) {
-                return calls.make(Phase.STATISTICS, request::writeTo, () -> searcher.statistics(request));
+            public ByteString statistics(ByteString request, Cancellation cancellation) {
+                return calls.make(Phase.STATISTICS, request::writeTo, () -> searcher.statistics(request, cancellation));
             }
 
             @Override

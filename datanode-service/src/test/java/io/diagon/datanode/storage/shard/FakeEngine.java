@@ -182,7 +182,7 @@ public final class FakeEngine implements ShardEngine {
         }
 
         @Override
-        public ByteString statistics(ByteString request) {
+        public ByteString statistics(ByteString request, Cancellation cancellation) {
             return ByteString.EMPTY;
         }
 

@@ -1,0 +1,33 @@
+#pragma once
+
+#include <cstdint>
+#include <new>
+#include <utility>
+
+namespace diagon {
+
+// It is a std::bad_alloc, because operator new throws it too. So lenient queries do not ignore it either.
+struct Cancelled final : std::bad_alloc {
+  const char* what() const noexcept override { return "task cancelled"; }
+};
+
+// Lets code without a Deadline end a cancelled request. An AllocationGuard checks it, so only a long loop that
+// allocates nothing has to.
+class CancellationScope {
+ public:
+  // The host sets the flag, which may be null.
+  explicit CancellationScope(const volatile int32_t* flag) noexcept : outer_(std::exchange(flag_, flag)) {}
+  ~CancellationScope() { flag_ = outer_; }
+  CancellationScope(const CancellationScope&) = delete;
+
+  static const volatile int32_t* flag() noexcept { return flag_; }
+  static void check() {
+    if (flag_ != nullptr && *flag_ != 0) throw Cancelled();
+  }
+
+ private:
+  static inline thread_local const volatile int32_t* flag_ = nullptr;
+  const volatile int32_t* outer_;
+};
+
+}  // namespace diagon
