@@ -172,7 +172,8 @@ public final class StateLimits {
                                 + rule);
                     case SHARD_BYTES ->
                         exceeded(adds + "bytes of shards and their mappings, but the data nodes currently have " + used
-                                + " bytes of [" + ClusterSettings.MAX_SHARD_MEMORY.name() + "], with closed indices" + rule);
+                                + " bytes of [" + ClusterSettings.MAX_SHARD_MEMORY.name() + "], with closed indices"
+                                + rule);
                     case CODE_BYTES ->
                         SearchException.invalid("pipelines, scripts and functions would have more than [" + limit
                                 + "] bytes together" + rule);

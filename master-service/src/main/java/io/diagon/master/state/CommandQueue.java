@@ -136,11 +136,12 @@ public final class CommandQueue implements AutoCloseable {
         return command.answer;
     }
 
+    @SuppressWarnings("ReferenceEquality") // each command has its own future
     private synchronized void drop(CompletableFuture<ClusterState> answer) {
         Queue<Submitted> own = waiting.get(CurrentUser.name());
         if (own != null && !answer.isDone()) {
             own.stream()
-                    .filter(command -> command.answer.equals(answer))
+                    .filter(command -> command.answer == answer)
                     .findAny()
                     .ifPresent(command -> {
                         own.remove(command);

@@ -158,7 +158,7 @@ public final class ClusterStateWatcher implements AutoCloseable {
     }
 
     /** Returns the current state, which the listeners have got. */
-    @SuppressWarnings("ReferenceEquality") // a state is an immutable object
+    @SuppressWarnings({"ReferenceEquality", "WaitNotInLoop"}) // a state is immutable, and the caller has the loop
     private ClusterState awaitOther(@Nullable ClusterState tested, long nanos) {
         lock.lock();
         try {
