@@ -76,6 +76,7 @@ public final class MappingMerge {
     static IndexMapping merge(
             IndexMapping current, IndexMapping update, boolean inferred, Map<String, String> settings) {
         RequestScope.current().checkCancelled();
+        MappingRules.checkExtent(update);
         IndexMapping.Builder merged = current.toBuilder();
         merged.clearProperties()
                 .addAllProperties(new MappingMerge(inferred)

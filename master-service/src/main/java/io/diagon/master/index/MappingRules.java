@@ -25,6 +25,9 @@ public final class MappingRules {
     /** Each object level is a nested protobuf message, and protobuf parses at most 100 nested messages. */
     static final int MAX_DEPTH = 50;
 
+    /** The same with multi-fields. The records of Raft and the answers to nodes wrap a mapping in further messages. */
+    private static final int MAX_LEVELS = MAX_DEPTH + 10;
+
     /**
      * Of the full names of all fields. Each shard keeps them, and the name of an object counts for each field in it.
      */
@@ -75,7 +78,37 @@ public final class MappingRules {
         rules.fields.forEach(rules::checkHiddenPaths);
     }
 
+    /** Bounds the levels and the full names, also of deeper multi-fields. Precedes all code that builds such names. */
+    static void checkExtent(IndexMapping mapping) {
+        long characters = fullNames(mapping.getPropertiesList(), 0, 1)
+                + mapping.getDynamicTemplatesList().stream()
+                        .mapToLong(template -> fullNames(List.of(template.getMapping()), 0, 1))
+                        .sum();
+        if (characters > MAX_NAME_CHARACTERS) {
+            throw namesTooLong();
+        }
+    }
+
+    private static long fullNames(List<FieldMapping> siblings, long prefix, int level) {
+        long characters = 0;
+        for (FieldMapping field : siblings) {
+            if (level > MAX_LEVELS) {
+                throw invalid("Limit of mapping depth with multi-fields [" + MAX_LEVELS + "] has been exceeded");
+            }
+            long length = prefix + field.getName().length();
+            characters += length
+                    + fullNames(field.getPropertiesList(), length + 1, level + 1)
+                    + fullNames(field.getFieldsList(), length + 1, level + 1);
+        }
+        return characters;
+    }
+
+    private static SearchException namesTooLong() {
+        return invalid("Limit of total length of field names [" + MAX_NAME_CHARACTERS + "] has been exceeded");
+    }
+
     private static MappingRules checkStored(IndexMapping mapping, Map<String, String> settings) {
+        checkExtent(mapping);
         MappingRules rules = new MappingRules(settings);
         for (FieldMapping field : mapping.getPropertiesList()) {
             if (METADATA.contains(field.getName())) {
@@ -146,7 +179,7 @@ public final class MappingRules {
     private void put(String path, FieldMapping field) {
         nameCharacters += path.length();
         if (nameCharacters > MAX_NAME_CHARACTERS) {
-            throw invalid("Limit of total length of field names [" + MAX_NAME_CHARACTERS + "] has been exceeded");
+            throw namesTooLong();
         }
         if (fields.put(path, field) != null) {
             throw definedTwice(path);

@@ -250,15 +250,25 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
         return !lastReply.isDone();
     }
 
+    /** A committed entry that cannot be parsed would stop all masters, also after a restart. */
+    private static void requireReadable(byte[] entry) {
+        try {
+            var _ = RecordBatch.parseFrom(entry);
+        } catch (IOException tooDeep) {
+            throw SearchException.invalid("change of the cluster state is nested too deeply");
+        }
+    }
+
     @Override
     public void replicate(RecordBatch batch, Duration timeout) throws InterruptedException {
         if (batch.getSerializedSize() > MAX_ENTRY_BYTES) {
             throw SearchException.invalid("change of the cluster state is too large, bytes ["
                     + batch.getSerializedSize() + "], limit [" + MAX_ENTRY_BYTES + "]");
         }
-        RaftClientRequest request = request(
-                RaftClientRequest.writeRequestType(),
-                Message.valueOf(UnsafeByteOperations.unsafeWrap(batch.toByteArray())));
+        byte[] entry = batch.toByteArray();
+        requireReadable(entry);
+        RaftClientRequest request =
+                request(RaftClientRequest.writeRequestType(), Message.valueOf(UnsafeByteOperations.unsafeWrap(entry)));
         try {
             RaftClientReply reply = submit(request).get(timeout.toMillis(), TimeUnit.MILLISECONDS);
             if (!reply.isSuccess()) {

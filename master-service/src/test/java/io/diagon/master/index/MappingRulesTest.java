@@ -82,6 +82,20 @@ class MappingRulesTest {
                 .hasMessage("Limit of mapping depth [2] has been exceeded due to object field [x.y]");
     }
 
+    @Test
+    void limitsDeeperMultiFieldsToo() {
+        check(multiFields(5, "a"));
+        refuses("Limit of mapping depth with multi-fields [60] has been exceeded", multiFields(96, "a"));
+        refuses("Limit of total length of field names [2000000] has been exceeded", multiFields(9, "a".repeat(48_000)));
+    }
+
+    private static FieldMapping multiFields(int depth, String name) {
+        FieldMapping own = field(name, FieldType.KEYWORD);
+        return depth == 0
+                ? own
+                : own.toBuilder().addFields(multiFields(depth - 1, name)).build();
+    }
+
     private static FieldMapping nested(int depth) {
         FieldMapping field = field("leaf", FieldType.LONG);
         for (int i = 1; i < depth; i++) {

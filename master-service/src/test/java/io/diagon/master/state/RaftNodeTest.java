@@ -8,7 +8,9 @@ import io.diagon.error.SearchException;
 import io.diagon.master.discovery.Membership;
 import io.diagon.master.state.Decision.Decider;
 import io.diagon.memory.CurrentUser;
+import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.record.RecordBatch;
 import io.diagon.protocol.security.SecurityChange;
 import io.diagon.protocol.security.SecurityResource;
@@ -211,6 +213,21 @@ class RaftNodeTest {
                 RecordBatch.newBuilder().addRecords(Decision.put(large)).build();
         assertThatThrownBy(() -> leader.replicate(change, LONG))
                 .hasMessageStartingWith("change of the cluster state is too large");
+        join(leader, "n1");
+        assertThat(leader.stateMachine().current().nodes()).containsOnlyKeys("n1");
+    }
+
+    @Test
+    void rejectsAChangeThatNoMasterCouldParse() throws Exception {
+        RaftNode leader = leader(List.of(start("m0", peers(1))));
+        IndexMetadata.Builder index = IndexMetadata.newBuilder();
+        FieldMapping.Builder field = index.getMappingBuilder().addPropertiesBuilder();
+        for (int level = 0; level < 100; level++) {
+            field = field.addFieldsBuilder();
+        }
+        RecordBatch change = RecordBatch.newBuilder().addRecords(Decision.put(index.build())).build();
+
+        assertThatThrownBy(() -> leader.replicate(change, LONG)).hasMessageContaining("nested too deeply");
         join(leader, "n1");
         assertThat(leader.stateMachine().current().nodes()).containsOnlyKeys("n1");
     }
