@@ -412,6 +412,9 @@ final class RestDispatcher {
                 front.preferWorker();
                 throw RequestBodies.tooLong(placement.maxBytes());
             }
+            if (placement.isIntricate(body.content())) {
+                front.preferWorker();
+            }
             if (placement == Placement.ADMINISTRATION) {
                 front.spendOnAdministration((long) body.size() + request.uri().length());
             } else if (!placement.isMovable()) {

@@ -1,6 +1,7 @@
 package io.diagon.dsl;
 
 import io.diagon.dsl.json.Json;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.common.TimeZone;
 import java.time.DateTimeException;
 import java.time.Instant;
@@ -12,6 +13,8 @@ import java.time.zone.ZoneRules;
 /** Parses a time zone and lists its UTC offsets up to the year 2100, so that shards need no time zone database. */
 public final class TimeZones {
     private static final Instant END = Instant.parse("2100-01-01T00:00:00Z");
+    /** The heap of a time and an offset, in arrays that have grown. */
+    private static final int TRANSITION_BYTES = 16;
 
     private TimeZones() {}
 
@@ -43,6 +46,7 @@ public final class TimeZones {
             table.addOffsetSeconds(transition.getOffsetAfter().getTotalSeconds());
             transition = rules.nextTransition(transition.getInstant());
         }
+        RequestScope.current().spend((long) TRANSITION_BYTES * table.getTransitionMillisCount());
         return table.build();
     }
 }

@@ -66,6 +66,32 @@ class WorkerRequestsTest extends SecureClusterTest {
     }
 
     @Test
+    void aSmallBodyWithManyPartsMoves() {
+        String ids = "{\"query\": {\"ids\": {\"values\": [" + "\"an-id-of-20-letters\",".repeat(1000) + "\"1\"]}}}";
+
+        inWorker("parts", "POST", "/pages/_search", ids);
+    }
+
+    @Test
+    void aSmallSearchOfALargeAliasMoves() {
+        ADMIN.ok("PUT", "/routed/_doc/1", "{}");
+        ADMIN.ok("PUT", "/routed/_alias/routes", "{\"search_routing\": \"" + "a,".repeat(150_000) + "a\"}");
+
+        inWorker("routing", "GET", "/routes/_search", "");
+        ADMIN.ok("DELETE", "/routed", "");
+    }
+
+    @Test
+    void namesThatOtherPartsRepeatAreShort() {
+        String name = "a".repeat(2000);
+
+        assertThat(ADMIN.send("PUT", "/pages/_settings", "{\"" + name + "\": {\"b\": 1}}").body())
+                .contains("the name of a setting has more than");
+        assertThat(ADMIN.send("PUT", "/pages/_alias/long", "{\"index_routing\": \"" + name + "\"}").body())
+                .contains("the index routing of an alias has more than");
+    }
+
+    @Test
     void administrationMovesWhileTheStateIsLarge() {
         ADMIN.ok("PUT", "/wide", "{\"mappings\": {\"_meta\": {\"a\": \"" + TEXT.repeat(3) + "\"}}}");
 

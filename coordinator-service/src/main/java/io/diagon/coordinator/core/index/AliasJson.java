@@ -16,6 +16,9 @@ import tools.jackson.core.JsonGenerator;
 
 /** Parses and writes the JSON definition of an alias. */
 public final class AliasJson {
+    /** Each write through the alias carries it, and nothing counts that. */
+    private static final int MAX_INDEX_ROUTING = 1024;
+
     private AliasJson() {}
 
     /** Parses the definition of one alias in {@code aliases}. */
@@ -75,6 +78,9 @@ public final class AliasJson {
             default -> {
                 return false;
             }
+        }
+        if (alias.getIndexRouting().length() > MAX_INDEX_ROUTING) {
+            throw value.invalid("the index routing of an alias has more than [" + MAX_INDEX_ROUTING + "] characters");
         }
         return true;
     }

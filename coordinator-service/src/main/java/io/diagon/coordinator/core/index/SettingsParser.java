@@ -2,6 +2,7 @@ package io.diagon.coordinator.core.index;
 
 import io.diagon.dsl.json.Json;
 import io.diagon.error.SearchException;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.settings.IndexSettingRules;
 import io.diagon.settings.IndexSettings;
@@ -14,6 +15,8 @@ import java.util.TreeSet;
 public final class SettingsParser {
     private static final String PREFIX = "index.";
     private static final String ANALYSIS = "index.analysis.";
+    /** The name of an object is repeated for each setting in it, here and in each response with these settings. */
+    private static final int MAX_NAME_LENGTH = 512;
 
     private SettingsParser() {}
 
@@ -66,6 +69,10 @@ public final class SettingsParser {
     private static void flatten(String prefix, Json value, Map<String, Json> flat) {
         value.members().forEach((name, member) -> {
             String path = prefix + name;
+            if (path.length() > MAX_NAME_LENGTH) {
+                throw member.invalid("the name of a setting has more than [" + MAX_NAME_LENGTH + "] characters");
+            }
+            RequestScope.current().spend(4L * path.length());
             if (member.isObject()) {
                 flatten(path + '.', member, flat);
             } else if (flat.put(path, member) != null) {

@@ -113,10 +113,13 @@ final class SearchRequestBuilder {
             search.getShardBuilder().getDerivedBuilder().setAreDisabled(true);
         }
         addRules(search, context);
+        SearchBody body = search.build();
+        // Parts of a body share their options and queries. So it may be huge as soon as anything encodes or walks it.
+        RequestScope.current().spend(Integer.toUnsignedLong(body.getSerializedSize()));
         List<SearchRequest.Target> targets = targets(indices, options.routing(), context);
         if (!ClusterSettings.ALLOW_EXPENSIVE_QUERIES.in(now.settings())) {
             ExpensiveQueries expensive = new ExpensiveQueries(mappings.get());
-            expensive.reject(search.build());
+            expensive.reject(body);
             targets.forEach(target -> target.filters().forEach(expensive::reject));
         }
         for (String type : context.aggregationTypes()) {
@@ -129,7 +132,7 @@ final class SearchRequestBuilder {
             }
         }
         return new SearchRequest(
-                caller, targets, search.build(), options.withDefaults(now.settings()), new Cancellation(), steps);
+                caller, targets, body, options.withDefaults(now.settings()), new Cancellation(), steps);
     }
 
     static SearchException indicesWithPointInTime() {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
+import io.diagon.memory.RequestScope;
 import io.diagon.script.runtime.SharedJsonFactory;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -34,13 +35,18 @@ final class JsonReader {
     private static final int VALUE_BYTES = 96;
 
     private static final int MEMBER_BYTES = 112;
+    /** {@link MemoryAccount#inSteps} leaves up to so much unpaid, and a request may keep thousands of small trees. */
+    private static final int UNPAID_BYTES = 16 << 10;
+
     private final MemoryAccount memory;
+    private long total;
 
     JsonReader(MemoryAccount memory) {
         this.memory = memory.inSteps();
     }
 
     private void account(long bytes) {
+        total += bytes;
         memory.add(bytes, "<request_body>");
     }
 
@@ -59,6 +65,7 @@ final class JsonReader {
                         at.getLineNr(),
                         at.getColumnNr());
             }
+            RequestScope.current().spend(Math.min(total, UNPAID_BYTES));
             return value;
         } catch (JacksonException malformed) {
             TokenStreamLocation at = malformed.getLocation();

@@ -68,6 +68,7 @@ public final class TopHitsMetric {
         if (hits.getFrom() + hits.getSize() == 0) {
             throw body.invalid("[size] must be greater than 0 in [" + name + "]");
         }
+        place.context().expand(Integer.toUnsignedLong(hits.getSerializedSize())); // each repeats the inner hits
         place.aggregation().setTopHits(hits.toByteString());
     }
 
