@@ -39,6 +39,9 @@ class PainlessSandboxTest {
         def l = ['b', 'aa', 'a']; l.sort(Comparator.comparing(String::length).thenComparing(Comparator.naturalOrder()))\
         ; l => [a, b, aa]
         /(a|b)*c?(?=x)/.matcher('abx').replaceFirst('_') => _x
+        'a1b22'.replaceAll(/[0-9]+/, m -> '$' + m.group().length()) => a$1b$2
+        def s = 'a1b2'; s.replaceFirst(/[0-9]/, m -> '_') => a_b2
+        Map m = [1: 'a']; [1, 1].stream().collect(Collectors.mapping(m::get, Collectors.joining())) => aa
         BigInteger.TEN.pow(30).add(BigInteger.ONE).and(BigInteger.ONE) => 1
         def l = []; ['1', '2'].stream().map(Integer::parseInt).forEach(l::add); l => [1, 2]
         [[2, 1], [1]].stream().flatMap(List::stream).collect(Collectors.toCollection(TreeSet::new)).size() => 2
@@ -65,6 +68,12 @@ class PainlessSandboxTest {
                 LONG + "/a/.matcher(s).replaceAll(s)",
                 LONG + "String.join(s, Collections.nCopies(5000, ''))",
                 LONG + "IntStream.range(0, 5000).boxed().collect(Collectors.mapping(i -> s, Collectors.joining()))",
+                "Collections.nCopies(1000000, new GregorianCalendar()).toString().length()",
+                LONG + "Map m = [0: s]; Collections.nCopies(1000, 0).stream()"
+                        + ".collect(Collectors.mapping(m::get, Collectors.joining())).length()",
+                "Function same(Function f) { f } " + LONG + "Map m = [0: s]; "
+                        + "Collections.nCopies(900, 0).collect(same(m::get).andThen(String::toUpperCase)).size()",
+                LONG + "s.replaceAll(/a/, Object::toString).length()",
                 DOUBLED + "l.hashCode()",
                 DOUBLED + "'' + l",
                 DOUBLED + "[l: 1]",
@@ -89,6 +98,9 @@ class PainlessSandboxTest {
         BigInteger.TEN.pow(100000000) => too many digits
         new BigDecimal('1e999999999').toPlainString() => too many digits
         'aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa!' ==~ /(a+)+(a+)+b/ => too many characters
+        String.join('', Collections.nCopies(500, 'a')).replaceAll(/a*a*a*a*a*a*a*a*a*a*a*a*b/, m -> '') \
+        => runtime error: the script
+        [1].iterator().forEachRemaining(i -> i) => compile error
         'a' ==~ /(((){999}){999}){999}/ => too many ways
         'a' ==~ /(|)(|)(|)(|)(|)(|)(|)(|)(|)(|)(|)(|)(|)(|)(|)(|)b/ => too many ways
         [2000000000].stream().map(BitSet::new).count() => use a lambda

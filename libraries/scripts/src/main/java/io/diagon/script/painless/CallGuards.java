@@ -29,6 +29,7 @@ import org.opensearch.painless.WriterConstants;
 final class CallGuards {
     private static final String CHECKS = Type.getInternalName(LibraryCalls.class);
     private static final Type OBJECT = Type.getType(Object.class);
+    private static final Type FUNCTION = Type.getObjectType("java/util/function/Function");
     private static final Set<String> CHEAP_OWNERS = Set.of(
             WriterConstants.CLASS_TYPE.getInternalName(),
             "java/lang/Math",
@@ -86,6 +87,9 @@ final class CallGuards {
         if (isBoxing || CHEAP_OWNERS.contains(call.owner) || call.owner.startsWith("io/diagon/")) {
             return;
         }
+        if (call.owner.equals("java/util/stream/Collectors")) {
+            guardFunctions(call, operands);
+        }
         boolean isConstructor = call.name.equals("<init>");
         boolean isVirtual = !isConstructor && call.getOpcode() != Opcodes.INVOKESTATIC;
         if (isVirtual) {
@@ -94,6 +98,20 @@ final class CallGuards {
         String name = isConstructor ? "new " + call.owner.substring(call.owner.lastIndexOf('/') + 1) : call.name;
         guardCall(
                 call, name, operands, isVirtual || call.owner.endsWith("/Augmentation"), Type.getReturnType(call.desc));
+    }
+
+    /** Replaces each function among the operands by one that reports its results. */
+    private void guardFunctions(AbstractInsnNode call, List<Type> operands) {
+        String descriptor = Type.getMethodDescriptor(FUNCTION, FUNCTION);
+        insertBefore(call, operands, code -> {
+            for (int i = 0; i < operands.size(); i++) {
+                if (operands.get(i).equals(FUNCTION)) {
+                    load(code, operands, i);
+                    code.visitMethodInsn(Opcodes.INVOKESTATIC, CHECKS, "withResults", descriptor, false);
+                    code.getDelegate().visitVarInsn(Opcodes.ASTORE, slot(i));
+                }
+            }
+        });
     }
 
     private void guardDynamic(InvokeDynamicInsnNode call) {
@@ -132,7 +150,7 @@ final class CallGuards {
             for (int i = 0; i < parts.size(); i++) {
                 if (isReference(parts.get(i))) {
                     load(code, parts, i);
-                    code.visitMethodInsn(Opcodes.INVOKESTATIC, CHECKS, "size", "(Ljava/lang/Object;)J", false);
+                    code.visitMethodInsn(Opcodes.INVOKESTATIC, CHECKS, "text", "(Ljava/lang/Object;)J", false);
                     code.visitInsn(Opcodes.LADD);
                 }
             }

@@ -15,6 +15,7 @@ import java.util.BitSet;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.DoubleStream;
@@ -76,6 +77,7 @@ public final class LibraryCalls {
             "build",
             "map",
             "mapToObj",
+            "sorted",
             "flatMap");
     private static final Set<String> COMPOSING = Set.of("andThen", "compose", "and", "or", "thenComparing");
     /** Scripts can also call these by an assignment, such as {@code text.length = 1000}. */
@@ -109,6 +111,20 @@ public final class LibraryCalls {
         } else {
             Sandbox.expect(size(value));
         }
+    }
+
+    /** A part of a concatenation. Returns its estimated bytes. */
+    public static long text(@Nullable Object value) {
+        return value instanceof Number || value instanceof String ? size(value) : ValueSize.ofText(value);
+    }
+
+    /** A collector passes the results of its function on. If that is a reference, nothing else would see them. */
+    public static Function<Object, @Nullable Object> withResults(Function<Object, @Nullable Object> function) {
+        return argument -> {
+            Object result = function.apply(argument);
+            element(result);
+            return result;
+        };
     }
 
     /** @param receiver null for constructors and static methods */
@@ -264,7 +280,9 @@ public final class LibraryCalls {
                                 (proxy, method, arguments) -> {
                                     Sandbox.count(CALL_COST);
                                     try {
-                                        return method.invoke(result, arguments);
+                                        Object returned = method.invoke(result, arguments);
+                                        operand(returned);
+                                        return returned;
                                     } catch (InvocationTargetException failed) {
                                         throw failed.getTargetException();
                                     }

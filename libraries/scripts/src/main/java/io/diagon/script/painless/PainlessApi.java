@@ -28,7 +28,8 @@ final class PainlessApi {
             "java.util.Observable");
     private static final Pattern REMOVED_METHODS =
             Pattern.compile("java.util.regex.(Pattern.asPredicate|Matcher.usePattern)"
-                    + "|java.text.(DecimalFormat.setParseBigDecimal|DateFormatSymbols.set.*)");
+                    + "|java.text.(DecimalFormat.setParseBigDecimal|DateFormatSymbols.set.*)"
+                    + "|java.lang.CharSequence.replace(All|First)|.*.forEachRemaining");
 
     /** Built when the first script is compiled. */
     static final PainlessLookup LOOKUP = PainlessLookupBuilder.buildFromAllowlists(allowlists());
@@ -44,7 +45,9 @@ final class PainlessApi {
                 "org.opensearch.aggs.movfn.txt"));
         lists.add(AllowlistLoader.loadFromResourceFiles(
                 PainlessApi.class, "score.txt", "analysis.txt", "vectors.txt", "emit.txt", "stored.txt", "fields.txt"));
-        return lists.stream().map(PainlessApi::restricted).toList();
+        lists.replaceAll(PainlessApi::restricted);
+        lists.add(AllowlistLoader.loadFromResourceFiles(PainlessApi.class, "replacements.txt"));
+        return lists;
     }
 
     /** Functions that take OpenSearch's {@code ScoreScript} read its shards, so they are left out too. */

@@ -4,6 +4,8 @@ import io.diagon.date.Locales;
 import java.lang.reflect.Array;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.time.Instant;
+import java.time.ZonedDateTime;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Collection;
@@ -20,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 public final class ValueSize {
     private static final int MAX_DEPTH = 1000;
     private static final int ELEMENT_BYTES = 16;
+    private static final int TIME_BYTES = 48;
 
     private long bytes;
 
@@ -32,6 +35,13 @@ public final class ValueSize {
         }
         ValueSize size = new ValueSize();
         size.add(value, 0);
+        return size.bytes;
+    }
+
+    /** Like {@link #of}, but also writes a single object of an unknown class to learn its length. */
+    public static long ofText(@Nullable Object value) {
+        ValueSize size = new ValueSize();
+        size.add(value, 1);
         return size.bytes;
     }
 
@@ -54,9 +64,19 @@ public final class ValueSize {
             case BitSet bits -> bytes += bits.size() / Byte.SIZE + (long) bits.cardinality() * ELEMENT_BYTES;
             case Locale locale -> Locales.requireUsable(locale);
             case Throwable error -> add(error.getMessage(), depth + 1);
-            default -> bytes += value.getClass().isArray() ? (long) Array.getLength(value) * Long.BYTES : 0;
+            case Boolean _, Character _ -> {}
+            case ZonedDateTime _, Instant _ -> bytes += TIME_BYTES;
+            default -> bytes += ofOther(value, depth);
         }
         return true;
+    }
+
+    /** A calendar, a pattern or a time zone may have a long text, which a list can repeat any number of times. */
+    private static long ofOther(Object value, int depth) {
+        if (value.getClass().isArray()) {
+            return (long) Array.getLength(value) * Long.BYTES;
+        }
+        return depth == 0 ? 0 : value.toString().length();
     }
 
     private void addAll(Collection<?> elements, int depth) {
