@@ -38,6 +38,8 @@ final class NodeReduce {
     private static final int MIN_BYTES = 32 << 10;
 
     private static final int MANY_SHARDS = 16;
+    /** Nobody pays for the parsed aggregations of a request, which may take twenty times their bytes. */
+    private static final int MAX_DEFINITION_BYTES = 256 << 10;
 
     /** All merges together take only a part of the request breaker, because other searches fail without memory. */
     private static final RequestBreaker MERGES =
@@ -78,14 +80,16 @@ final class NodeReduce {
         }
     }
 
-    /** Leaves the query encoded, which may be large. */
+    /** Leaves the query encoded, which may be large. Returns no aggregations if they are large. */
     private List<Aggregation> aggregations() throws IOException {
         ShardSearchRequest.Builder search = ShardSearchRequest.newBuilder();
-        EncodedFields.split(
-                request.getShardSearchRequest(),
-                search,
-                (field, _) -> field != ShardSearchRequest.AGGREGATIONS_FIELD_NUMBER);
-        return search.getAggregationsList();
+        long[] bytes = {0};
+        EncodedFields.split(request.getShardSearchRequest(), search, (field, value) -> {
+            boolean isAggregation = field == ShardSearchRequest.AGGREGATIONS_FIELD_NUMBER;
+            bytes[0] += isAggregation ? value.size() : 0;
+            return !isAggregation || bytes[0] > MAX_DEFINITION_BYTES;
+        });
+        return bytes[0] > MAX_DEFINITION_BYTES ? List.of() : search.getAggregationsList();
     }
 
     private NodeResponse merge(List<Aggregation> aggregations, NodeResponse response) {

@@ -9,12 +9,12 @@ import io.diagon.protocol.node.NodeQueryRequest;
 import io.diagon.protocol.node.ShardTarget;
 import io.diagon.protocol.search.ShardSearchRequest;
 import io.diagon.protocol.search.ShardSearchResponse;
-import io.diagon.protocol.search.SortKey;
+import io.diagon.protocol.search.SortValue;
 import io.diagon.protocol.search.TopHits;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.List;
+import java.util.stream.LongStream;
 
 /**
  * The last sort value that can still be on the page, as the shards of one request have found so far. The next shards
@@ -46,15 +46,15 @@ final class SortBound {
 
     /** @param response a {@link ShardSearchResponse} that the coordinator will get */
     void update(ByteString response) {
-        List<SortKey> keys = hitsOf(response).getSortKeysList();
-        if (keys.isEmpty() || !keys.getFirst().getValues(0).hasLongValue()) {
+        long[] keys = firstValues(response);
+        if (keys.length == 0) {
             return;
         }
         long flip = window.getDescending() ? -1 : 0;
         synchronized (this) {
-            long[] all = Arrays.copyOf(best, best.length + keys.size());
-            for (int i = 0; i < keys.size(); i++) {
-                all[best.length + i] = keys.get(i).getValues(0).getLongValue() ^ flip;
+            long[] all = Arrays.copyOf(best, best.length + keys.length);
+            for (int i = 0; i < keys.length; i++) {
+                all[best.length + i] = keys[i] ^ flip;
             }
             Arrays.sort(all);
             best = Arrays.copyOf(all, Math.min(all.length, window.getSize()));
@@ -67,13 +67,34 @@ final class SortBound {
         }
     }
 
-    /** The hits are the first field, so the aggregations stay encoded. */
-    private static TopHits hitsOf(ByteString response) {
+    /**
+     * The first sort value of each hit; none unless all are longs. The hits are the first field. All else stays
+     * encoded, because nobody pays for its objects, and a sort may have any number of fields.
+     */
+    private static long[] firstValues(ByteString response) {
         try {
             CodedInputStream input = response.newCodedInput();
-            return WireFormat.getTagFieldNumber(input.readTag()) == ShardSearchResponse.TOP_HITS_FIELD_NUMBER
-                    ? TopHits.parseFrom(input.readBytes())
-                    : TopHits.getDefaultInstance();
+            if (WireFormat.getTagFieldNumber(input.readTag()) != ShardSearchResponse.TOP_HITS_FIELD_NUMBER) {
+                return new long[0];
+            }
+            var _ = input.pushLimit(input.readRawVarint32());
+            LongStream.Builder values = LongStream.builder();
+            for (int tag = input.readTag(); tag != 0; tag = input.readTag()) {
+                if (WireFormat.getTagFieldNumber(tag) != TopHits.SORT_KEYS_FIELD_NUMBER) {
+                    input.skipField(tag);
+                    continue;
+                }
+                int outer = input.pushLimit(input.readRawVarint32());
+                SortValue first =
+                        input.readTag() == 0 ? SortValue.getDefaultInstance() : SortValue.parseFrom(input.readBytes());
+                if (!first.hasLongValue()) {
+                    return new long[0];
+                }
+                values.add(first.getLongValue());
+                input.skipRawBytes(input.getBytesUntilLimit());
+                input.popLimit(outer);
+            }
+            return values.build().toArray();
         } catch (IOException malformed) {
             throw new SearchException(ErrorCode.INTERNAL, "the engine's answer is malformed", malformed);
         }
