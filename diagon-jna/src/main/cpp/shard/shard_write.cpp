@@ -234,7 +234,8 @@ bool Shard::apply(v1::WriteOperation& operation, const v1::WriteBatch& batch, Pa
     } catch (const std::bad_alloc&) {
       state.lock();
       closed_ = true;  // the buffer has half of the document, so no refresh may write it
-      throw Error(ErrorCode::kIo, kMemoryExhausted);
+      // Every error of a replay fails its shard. The masters go on retrying a primary only after a lack of memory.
+      throw Error(primary ? ErrorCode::kIo : ErrorCode::kCircuitBreaking, kMemoryExhausted);
     }
     if (logs_definition) buffer_->logged = used;
     state.lock();

@@ -7,6 +7,7 @@ import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,16 +71,25 @@ public final class HeapGuard {
 
     /** For work that must not fail, such as a replay. It waits for room if the array is larger than a usual batch. */
     public static byte[] newArray(int length) {
+        return whenRoom(length, () -> new byte[length]);
+    }
+
+    /** The same for a caller that allocates the bytes itself. */
+    public static void awaitRoom(long bytes) {
+        var _ = whenRoom(bytes, () -> true);
+    }
+
+    private static <T> T whenRoom(long length, Supplier<T> allocate) {
         HeapGuard guard = length > 16 * STEP_BYTES ? ofProcess : null;
         for (int pauses = 0; guard != null && pauses < MAX_PAUSES; pauses++) {
             synchronized (guard) {
                 if (guard.hasRoom(length)) {
-                    return new byte[length];
+                    return allocate.get();
                 }
             }
             Uninterruptibles.sleepUninterruptibly(PAUSE);
         }
-        return new byte[length];
+        return allocate.get();
     }
 
     /**

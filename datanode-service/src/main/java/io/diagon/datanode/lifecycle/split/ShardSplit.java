@@ -196,11 +196,9 @@ final class ShardSplit implements Runnable {
                         "log no longer has the operations that a new shard needs [" + next + "]");
             }
             // The log of the new shard copies them.
-            HeapGuard.require(
-                    operations.stream()
-                            .mapToLong(WriteOperation::getSerializedSize)
-                            .sum(),
-                    "<split>");
+            HeapGuard.awaitRoom(operations.stream()
+                    .mapToLong(WriteOperation::getSerializedSize)
+                    .sum());
             context.state()
                     .current()
                     .indexByUuid(target.getUuid())
