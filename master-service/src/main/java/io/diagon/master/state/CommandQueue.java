@@ -140,13 +140,10 @@ public final class CommandQueue implements AutoCloseable {
     private synchronized void drop(CompletableFuture<ClusterState> answer) {
         Queue<Submitted> own = waiting.get(CurrentUser.name());
         if (own != null && !answer.isDone()) {
-            own.stream()
-                    .filter(command -> command.answer == answer)
-                    .findAny()
-                    .ifPresent(command -> {
-                        own.remove(command);
-                        unfinished.remove(command.order);
-                    });
+            own.stream().filter(command -> command.answer == answer).findAny().ifPresent(command -> {
+                own.remove(command);
+                unfinished.remove(command.order);
+            });
         }
     }
 

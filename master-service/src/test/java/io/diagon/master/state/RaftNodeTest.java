@@ -225,7 +225,8 @@ class RaftNodeTest {
         for (int level = 0; level < 100; level++) {
             field = field.addFieldsBuilder();
         }
-        RecordBatch change = RecordBatch.newBuilder().addRecords(Decision.put(index.build())).build();
+        RecordBatch change =
+                RecordBatch.newBuilder().addRecords(Decision.put(index.build())).build();
 
         assertThatThrownBy(() -> leader.replicate(change, LONG)).hasMessageContaining("nested too deeply");
         join(leader, "n1");

@@ -85,9 +85,11 @@ class WorkerRequestsTest extends SecureClusterTest {
     void namesThatOtherPartsRepeatAreShort() {
         String name = "a".repeat(2000);
 
-        assertThat(ADMIN.send("PUT", "/pages/_settings", "{\"" + name + "\": {\"b\": 1}}").body())
+        assertThat(ADMIN.send("PUT", "/pages/_settings", "{\"" + name + "\": {\"b\": 1}}")
+                        .body())
                 .contains("the name of a setting has more than");
-        assertThat(ADMIN.send("PUT", "/pages/_alias/long", "{\"index_routing\": \"" + name + "\"}").body())
+        assertThat(ADMIN.send("PUT", "/pages/_alias/long", "{\"index_routing\": \"" + name + "\"}")
+                        .body())
                 .contains("the index routing of an alias has more than");
     }
 
