@@ -117,6 +117,8 @@ public record FeatureGate(Map<String, Integer> levels) {
             Map.entry("diagon.v1.NodeStats.workloads", 1),
             Map.entry("diagon.v1.OpenReadersRequest.user", 1),
             Map.entry("diagon.v1.NodeAnalyzeRequest.user", 1),
+            Map.entry("diagon.v1.ShardsRequest.user", 1),
+            Map.entry("diagon.v1.ForceMergeRequest.user", 1),
             Map.entry("diagon.v1.ListReadersRequest.with_segments", 1),
             Map.entry("diagon.v1.ListReadersResponse.Reader.primary", 1),
             Map.entry("diagon.v1.ListReadersResponse.Reader.segments", 1),

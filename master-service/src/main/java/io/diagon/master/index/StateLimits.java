@@ -28,9 +28,9 @@ import java.util.function.Supplier;
 
 /**
  * Rejects changes that would make the cluster state too large: {@code cluster.max_state_size},
- * {@code cluster.max_shards_per_node} and {@code cluster.max_shard_memory_per_node}. Every node holds the whole state, so one user
- * could otherwise fill the heap of all. Each owner gets a {@link FairShare}. A change that adds nothing passes even
- * above a limit.
+ * {@code cluster.max_shards_per_node} and {@code cluster.max_shard_memory_per_node}. Every node holds the whole
+ * state, so one user could otherwise fill the heap of all. Each owner gets a {@link FairShare}. A change that adds
+ * nothing passes even above a limit.
  *
  * <p>The totals follow the changes of the state, so a check does not look at unchanged indices. Used by the thread of
  * the command queue.
