@@ -47,7 +47,7 @@ differences:
     shows: {at: status, opensearch: 200, diagon: 400}
 
   classes-of-scripts:
-    case: '`MessageFormat`, `ChoiceFormat`, `Formatter`, `AttributedString`, `Bidi`, `RuleBasedCollator`, `Observable`, `Pattern.asPredicate`, `Matcher.usePattern`, `DecimalFormat.setParseBigDecimal`, the setters of `DateFormatSymbols`'
+    case: '`MessageFormat`, `ChoiceFormat`, `Formatter`, `AttributedString`, `Bidi`, `RuleBasedCollator`, `Observable`, `forEachRemaining`, `Pattern.asPredicate`, `Matcher.usePattern`, `DecimalFormat.setParseBigDecimal`, the setters of `DateFormatSymbols`'
     opensearch: available
     diagon: a compile error
     why: limit
