@@ -4,14 +4,13 @@ import com.google.protobuf.Message;
 import io.diagon.memory.FairShare;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.IndexRouting;
-import java.lang.ref.Reference;
-import java.lang.ref.ReferenceQueue;
+import java.lang.ref.Cleaner;
 import java.lang.ref.WeakReference;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
@@ -23,20 +22,21 @@ public final class OldDefinitions {
     /** A collection is followed by a pause of so many times its duration. */
     private static final int PAUSE_FACTOR = 20;
 
+    private static final Cleaner CLEANER = Cleaner.create();
+
     private static final class Old extends WeakReference<Message> {
         private final String owner;
         private final long bytes;
 
-        Old(Message definition, String owner, ReferenceQueue<Message> freed) {
-            super(definition, freed);
+        Old(Message definition, String owner) {
+            super(definition);
             this.owner = owner;
             this.bytes = StateSize.heapOf(definition);
         }
     }
 
     private final long ignoredBytes;
-    private final Set<Old> definitions = new HashSet<>();
-    private final ReferenceQueue<Message> freed = new ReferenceQueue<>();
+    private final Set<Old> definitions = ConcurrentHashMap.newKeySet();
     private ClusterState last = ClusterState.UNKNOWN;
     private volatile long nextCollection = System.nanoTime();
 
@@ -52,9 +52,6 @@ public final class OldDefinitions {
     /** Gets each state that becomes the current one of the node. */
     @SuppressWarnings("ReferenceEquality") // an equal copy takes its own heap
     public synchronized void follow(ClusterState next) {
-        for (Reference<?> gone = freed.poll(); gone != null; gone = freed.poll()) {
-            definitions.remove(gone);
-        }
         for (String uuid : next.indicesChangedSince(last)
                 .filter(_ -> next.history().continues(last.history(), last.version()))
                 .orElse(last.table().byUuid().keySet())) {
@@ -89,7 +86,10 @@ public final class OldDefinitions {
     private void add(String owner, List<Message> before, List<Message> after) {
         for (Message part : before) {
             if (part != part.getDefaultInstanceForType() && after.stream().noneMatch(kept -> kept == part)) {
-                definitions.add(new Old(part, owner, freed));
+                Old old = new Old(part, owner);
+                Set<Old> all = definitions; // the cleaner must not hold the last state
+                all.add(old);
+                CLEANER.register(part, () -> all.remove(old));
             }
         }
     }

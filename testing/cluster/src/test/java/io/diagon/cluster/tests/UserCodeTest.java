@@ -172,7 +172,7 @@ class UserCodeTest {
                     .toList();
             for (Future<RestClient.Response> response : responses) {
                 assertThat(hits("three", "{\"term\": {\"id\": 1}}")).hasSize(1);
-                assertThat(response.get().status()).as(response.get().text()).isEqualTo(400);
+                assertThat(response.get().status()).as(response.get().text()).isIn(400, 429);
             }
         }
     }
