@@ -165,7 +165,7 @@ void CompositeKeys::write(const uint64_t* key, v1::TermsPartial::Bucket& out) co
 }
 
 void CompositeKeys::write_formats(v1::TermsPartial& out) const {
-  for (const Part& part : parts_) *out.add_formats() = part.source->format().value_or(v1::ValueFormat());
+  for (const Part& part : parts_) out.add_formats()->CopyFrom(part.source->format().value_or(v1::ValueFormat()));
 }
 
 uint32_t KeyTable::find(const uint64_t* key) const {

@@ -57,8 +57,8 @@ void search_hybrid(const QueryContext& context, const v1::ShardSearchRequest& re
   for (const v1::Query& query : queries) {
     hybrid.clear_should();
     *hybrid.add_should() = query;
-    *response.add_hybrid_hits() =
-        part.collapse_field().empty() ? top_hits(context, part) : hits_with_groups(context, part);
+    const v1::TopHits hits = part.collapse_field().empty() ? top_hits(context, part) : hits_with_groups(context, part);
+    response.add_hybrid_hits()->CopyFrom(hits);
   }
 }
 }  // namespace diagon

@@ -295,10 +295,10 @@ void ShardSearcher::write_response(v1::ShardSearchResponse& response) {
       hits.add_docs(hit.doc);
       if (report_scores_) hits.add_scores(hit.score);
       if (!request_.sort().empty()) hit.write_key(*hits.add_sort_keys());
-      if (groups_ != nullptr) *hits.add_collapse_values() = groups_->value_of(hit.doc);
+      if (groups_ != nullptr) hits.add_collapse_values()->CopyFrom(groups_->value_of(hit.doc));
     }
     if (!request_.sort().empty()) {
-      for (const auto& comparator : top_fields_->comparators()) *hits.add_sort_formats() = comparator->format();
+      for (const auto& comparator : top_fields_->comparators()) hits.add_sort_formats()->CopyFrom(comparator->format());
     }
     if (max_score_) hits.set_max_score(*max_score_);
   } else if (top_scores_) {

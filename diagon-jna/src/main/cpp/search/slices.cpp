@@ -1,5 +1,6 @@
 #include "search/slices.h"
 
+#include <pthread.h>
 #include <sys/resource.h>
 #include <unistd.h>
 
@@ -51,6 +52,17 @@ class SliceQueue {
   std::atomic<uint64_t> position_{0};  // segment << 32 | document
 };
 
+// A helper needs the stack that DepthGuard assumes. std::async takes the default size, which depends on `ulimit -s`.
+bool enlarge_default_stack() noexcept {
+  constexpr size_t kHelperStackBytes = size_t{32} << 20;
+  pthread_attr_t attributes;
+  if (::pthread_getattr_default_np(&attributes) != 0) return false;
+  const bool is_set = ::pthread_attr_setstacksize(&attributes, kHelperStackBytes) == 0 &&
+                      ::pthread_setattr_default_np(&attributes) == 0;
+  ::pthread_attr_destroy(&attributes);
+  return is_set;
+}
+
 // The helper threads of one pass. The destructor stops them and waits for them.
 class HelperThreads {
  public:
@@ -59,6 +71,8 @@ class HelperThreads {
 
   // Starts a thread that searches `first` and then takes slices from the queue. Returns false if that has failed.
   bool try_start(const std::function<SliceSearch()>& new_helper, const Slice& first) {
+    static const bool has_stack = enlarge_default_stack();
+    if (!has_stack) return false;
     try {
       SliceSearch search = new_helper();
       if (search == nullptr) return false;

@@ -336,6 +336,27 @@ TEST_F(ClausesTest, APhrasePrefixOfOneWordIsScoredByItsTerms) {
   EXPECT_GT(response.top_hits().scores(0), response.top_hits().scores(1));
 }
 
+TEST_F(ClausesTest, ChangesOfTheOperatorAddUpOverParentheses) {
+  auto search = [&](int groups, int changes) {
+    return find([&](v1::Query& query) {
+      v1::Query* first = &query;
+      for (int i = 0; i < groups; ++i) {
+        v1::QueryStringQuery& group = *first->mutable_query_string();
+        group.set_is_simple(true);
+        first = group.add_clauses()->mutable_query();
+        for (int k = 0; k < changes; ++k) {
+          auto& clause = *group.add_clauses();
+          clause.set_conjunction(k % 2 == 0 ? v1::AND : v1::OR);
+          clause.mutable_query()->mutable_match_all();
+        }
+      }
+      first->mutable_match_all();
+    });
+  };
+  EXPECT_EQ(search(3, 4), Ids({"1", "2", "3", "4"}));
+  EXPECT_THROW(search(3, 90), Error);
+}
+
 TEST(RegexpTest, FollowsLucenesSyntax) {
   auto matches = [](const char* pattern, const char* text) { return Regexp(pattern, {}).matches(text); };
   EXPECT_TRUE(matches("a(b|c)*d?", "abcbd"));

@@ -1,5 +1,6 @@
 // Joins the clauses of query strings, by the rules of Lucene's classic and simple query parsers.
 
+#include <algorithm>
 #include <forward_list>
 
 #include "base/depth_guard.h"
@@ -12,6 +13,20 @@ namespace {
 using Clause = v1::QueryStringQuery::Clause;
 
 Occur occur_of(v1::Operator between) { return between == v1::AND ? Occur::kMust : Occur::kShould; }
+
+// The levels of weights that a query string may become, with those of its parentheses. A DepthGuard does not see their
+// sum, because a clause is compiled before the later changes of the operator wrap it.
+int query_string_levels(const v1::QueryStringQuery& query) {
+  int levels = 0;
+  std::optional<v1::Operator> previous;
+  for (const Clause& clause : query.clauses()) {
+    const v1::Operator between = clause.has_conjunction() ? clause.conjunction() : query.default_operator();
+    if (query.is_simple() && std::exchange(previous, between) != between) ++levels;
+    if (clause.query().has_query_string())
+      levels = std::max(levels, query_string_levels(clause.query().query_string()) + 1);
+  }
+  return levels;
+}
 
 class QueryStringCompiler {
  public:
@@ -170,6 +185,9 @@ TextClauses one_field_clauses(Compiler& compiler, const v1::EachFieldQuery& quer
 }  // namespace
 
 WeightPtr compile_query_string(Compiler& compiler, const v1::QueryStringQuery& query, float boost) {
+  constexpr int kMaxQueryStringLevels = kMaxDepth + kMaxDepth / 2;  // parentheses add levels too
+  if (query_string_levels(query) > kMaxQueryStringLevels)
+    reject_argument("the query changes between AND and OR more than [" + std::to_string(kMaxDepth) + "] times");
   const std::string& minimum = query.minimum_should_match();
   return QueryStringCompiler(compiler).group(query, boost, !minimum.empty()).join(compiler, minimum);
 }

@@ -204,7 +204,7 @@ bool suggest(const QueryContext& context, const v1::CompletionSuggester& suggest
     auto& option = *out.add_options();
     option.set_text(suggestion.input);
     option.set_score(suggestion.score);
-    *option.mutable_document() = std::move(*fetched.mutable_documents(0));
+    option.mutable_document()->CopyFrom(fetched.documents(0));
     filters.write(contexts.by_document[suggestion.doc], option);
   }
   return in_time;
