@@ -66,11 +66,20 @@ public record StateSize(long bytes, long openCopies, long shardBytes, long codeB
                 : MessageHeap.of(part);
     }
 
-    /** An idle shard counts without its replicas. */
+    /**
+     * An idle shard counts without its replicas. The lower bounds of an automatic expansion count at once, because the
+     * master adds those replicas without a check.
+     */
     public static StateSize of(IndexMetadata index) {
-        long copies = index.getNumberOfShards()
-                        * (index.getNumberOfReplicas() + IndexSettings.SEARCH_REPLICAS.in(index.getSettingsMap()) + 1L)
-                - index.getNumberOfReplicas()
+        Map<String, String> settings = index.getSettingsMap();
+        long replicas = Math.max(
+                index.getNumberOfReplicas(),
+                IndexSettings.AUTO_EXPAND_REPLICAS.in(settings).min());
+        long searchReplicas = Math.max(
+                IndexSettings.SEARCH_REPLICAS.in(settings),
+                IndexSettings.AUTO_EXPAND_SEARCH_REPLICAS.in(settings).min());
+        long copies = index.getNumberOfShards() * (replicas + searchReplicas + 1)
+                - replicas
                         * index.getUploadsMap().values().stream()
                                 .filter(upload -> upload.getMark().getIdle())
                                 .count();

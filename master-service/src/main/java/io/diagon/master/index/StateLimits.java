@@ -42,6 +42,9 @@ public final class StateLimits {
     /** Each data node has at least this much for shards without documents. */
     private static final long MIN_SHARD_BYTES = 256 << 20;
 
+    /** New fields may exceed that memory so many times. Otherwise documents would fail while a node is away. */
+    private static final int FIELD_HEADROOM = 4;
+
     /** One record has them all. */
     private static final int MAX_REPOSITORIES = 1000;
 
@@ -111,7 +114,8 @@ public final class StateLimits {
             long memory = state.nodesWith(NodeRole.DATA).stream()
                     .mapToLong(node -> Math.max(MIN_SHARD_BYTES, ofNode.of(node.getNativeMemoryBytes())))
                     .sum();
-            require(Ledger.Item.SHARD_BYTES, memory, held, added);
+            boolean addsCopies = added.values().stream().anyMatch(size -> size.openCopies() > 0);
+            require(Ledger.Item.SHARD_BYTES, addsCopies ? memory : FIELD_HEADROOM * memory, held, added);
         }
         require(Ledger.Item.CODE_BYTES, MAX_CODE_BYTES, held, added);
         require(

@@ -42,6 +42,17 @@ class ShardMemoryTest {
     }
 
     @Test
+    void anIndexGetsNewFieldsAboveTheLimit() {
+        IndexMetadata.Builder index = IndexMetadata.newBuilder().setUuid("u").setNumberOfShards(400);
+        ClusterStateMessage.Builder cluster = ClusterStateMessage.newBuilder().setFeatureLevel(2).addIndices(index);
+        for (int i = 0; i < 1000; i++) {
+            index.getMappingBuilder().addPropertiesBuilder().setName("f" + i);
+        }
+        check(index, cluster);
+        assertThatThrownBy(() -> check(index)).hasMessageContaining("shards and their mappings");
+    }
+
+    @Test
     void theShardsOfAClosedIndexCount() {
         IndexMetadata.Builder index =
                 IndexMetadata.newBuilder().setState(IndexMetadata.State.CLOSED).setNumberOfShards(1000);

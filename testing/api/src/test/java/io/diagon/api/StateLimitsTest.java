@@ -36,6 +36,15 @@ class StateLimitsTest extends SharedClusterTest {
     }
 
     @Test
+    void anAutomaticExpansionCountsBeforeItHappens() {
+        rest.put("/_cluster/settings", "{\"persistent\": {\"cluster.max_shards_per_node\": 3}}");
+        rest.put("/first", "");
+
+        assertBadRequest("PUT", "/first/_settings", "{\"auto_expand_replicas\": \"9-9\"}", "total shards");
+        assertBadRequest("PUT", "/first/_settings", "{\"auto_expand_search_replicas\": \"9-9\"}", "total shards");
+    }
+
+    @Test
     void newFieldsFailWhileTheStateIsFull() {
         rest.put("/_cluster/settings", "{\"persistent\": {\"cluster.max_state_size\": \"200kb\"}}");
         rest.put("/first/_doc/1", document(60, 1000));
