@@ -45,6 +45,18 @@ class IndirectRightsTest extends SecureClusterTest {
     }
 
     @Test
+    void aRolloverPassesNoAliasToAnIndexThatTheUserMayNotRead() {
+        Client spy = user("spy", """
+            {"index_permissions": [{"index_patterns": ["spy*"], "allowed_actions": ["*"]},
+              {"index_patterns": ["unread*"], "allowed_actions": ["indices:admin/rollover", "indices:admin/create"]}]}
+            """);
+        spy.ok("PUT", "/spy-1", "{\"aliases\": {\"spy\": {}}}");
+
+        assertThat(spy.status("POST", "/spy/_rollover/unread-1", "")).isEqualTo(403);
+        spy.ok("POST", "/spy/_rollover/spy-2", "");
+    }
+
+    @Test
     void theHistoryOfAnIndexLeadsNoRolloverToAForbiddenName() {
         Client mover = user("mover", OWNER.formatted("", "moved*"));
         String history = "{\"history\": {\"provided_name\": \"<%s-{now/d}-1>\"}}";

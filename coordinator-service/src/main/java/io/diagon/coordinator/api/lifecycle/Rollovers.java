@@ -108,6 +108,7 @@ public final class Rollovers {
                     CreateIndexParser.parse(name, definition).setProvidedName(provided.equals(name) ? "" : provided));
             access.checkName(state, name);
             access.to(Action.CREATE_INDEX).checkName(state, name);
+            access.checkRollover(target, old.getName(), name, newName.isEmpty());
             access.checkAliasesOfNew(name, command.getIndex().getAliasesMap().keySet());
             if (IndexTemplates.forIndex(state, name, false).containsAliases(target)) {
                 throw invalid("Rollover alias [" + target

@@ -181,6 +181,22 @@ public record Access(
         }
     }
 
+    /**
+     * Checks the alias that a rollover passes on. It must give the user no permission that the name of the new index
+     * does not. Only the next name of a series may rely on the alias, and only as far as the old name did.
+     */
+    public void checkRollover(String alias, String oldName, String newName, boolean isNextName) {
+        Privileges privileges = user.privileges();
+        for (Action each : Action.values()) {
+            if (!privileges.isUnrestricted(each)
+                    && privileges.permits(each, alias)
+                    && !privileges.permits(each, newName)
+                    && (!isNextName || privileges.permits(each, oldName))) {
+                throw to(each).denied(newName);
+            }
+        }
+    }
+
     /** Checks the aliases of an index that does not exist yet. */
     public void checkAliasesOfNew(String name, Set<String> aliases) {
         IndexMetadata index = IndexMetadata.newBuilder().setName(name).build();
