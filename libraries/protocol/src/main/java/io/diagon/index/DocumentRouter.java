@@ -1,6 +1,7 @@
 package io.diagon.index;
 
 import com.google.common.hash.Hashing;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.settings.IndexSettings;
 import java.util.List;
@@ -17,6 +18,9 @@ import java.util.stream.IntStream;
 public final class DocumentRouter {
     /** An index can be split into up to this many shards. */
     private static final int LOG2_MAX_SHARDS = 10;
+
+    /** Adding a shard to a set takes about as long as so many comparisons. */
+    private static final int STEPS_OF_SHARD = 16;
 
     private DocumentRouter() {}
 
@@ -46,9 +50,18 @@ public final class DocumentRouter {
             }
         }
         int partitions = IndexSettings.ROUTING_PARTITION_SIZE.in(index.getSettingsMap());
+        int count = index.getNumberOfShards();
+        int routingShards = routing.isEmpty() ? count : routingShards(index);
         for (String value : routing) {
-            for (int partition = 0; partition < partitions; partition++) {
-                shards.add(shardOfHash(hash(value) + partition, index));
+            int first = hash(value);
+            long partition = 0;
+            while (partition < partitions && shards.size() < count) {
+                RequestScope.current().spend(STEPS_OF_SHARD);
+                int width = routingShards / count;
+                int hash = (int) (first + partition);
+                shards.add(shardOfHash(hash, index));
+                // There may be billions of partitions. The shard changes only at its end, or where the sum overflows.
+                partition += Math.min(width - Math.floorMod(hash, width), 1L + Integer.MAX_VALUE - hash);
             }
         }
         return shards;

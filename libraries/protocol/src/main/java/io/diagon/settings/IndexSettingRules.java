@@ -20,6 +20,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.IndexMapping;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +46,7 @@ public final class IndexSettingRules {
 
     private static final int MAX_CHARACTERS = 256 << 10;
     private static final int MAX_ALLOCATION_CHARACTERS = 8 << 10;
+    private static final int MAX_NUMBER_LENGTH = 100;
 
     private IndexSettingRules() {}
 
@@ -65,7 +67,7 @@ public final class IndexSettingRules {
     /** @throws SearchException SETTINGS if a setting does not exist, ILLEGAL_ARGUMENT if a value is invalid */
     public static void checkNew(Map<String, String> settings) {
         requireSmall(settings);
-        settings.forEach((name, value) -> known(name).parse(value));
+        settings.forEach(IndexSettingRules::checkValue);
     }
 
     /**
@@ -79,7 +81,7 @@ public final class IndexSettingRules {
         requireSmall(after);
         settings.forEach((name, value) -> {
             checkChangeable(index, name);
-            known(name).parse(value);
+            checkValue(name, value);
         });
         removed.stream()
                 .filter(name -> IndexSettings.catalogue().find(name).isPresent() || !index.containsSettings(name))
@@ -127,6 +129,14 @@ public final class IndexSettingRules {
         settings.putAll(changed);
         requireActiveShards(settings);
         return settings;
+    }
+
+    /** A number may be padded with zeros, and some settings are parsed for each document. */
+    private static void checkValue(String name, String value) {
+        Object parsed = known(name).parse(value);
+        if (value.length() > MAX_NUMBER_LENGTH && (parsed instanceof Number || parsed instanceof Duration)) {
+            throw invalid("the value of [" + name + "] has more than [" + MAX_NUMBER_LENGTH + "] characters");
+        }
     }
 
     private static void requireSmall(Map<String, String> settings) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.protocol.cluster.IndexMetadata;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -26,6 +27,22 @@ class DocumentRouterTest {
         }
         for (int count : counts) {
             assertThat(count).isBetween(9_000, 11_000);
+        }
+    }
+
+    @Test
+    void aSearchFindsTheShardsOfAllPartitions() {
+        for (int partitions : List.of(2, 7, 29, 500_000_000, 1_999_999_999)) {
+            IndexMetadata index = IndexMetadata.newBuilder()
+                    .setNumberOfShards(10)
+                    .putSettings("index.number_of_routing_shards", partitions < 30 ? "30" : "2000000000")
+                    .putSettings("index.routing_partition_size", Integer.toString(partitions))
+                    .build();
+            for (int i = 0; i < 2000; i++) {
+                String routing = "r" + i;
+                assertThat(DocumentRouter.shards(index, Set.of(routing)))
+                        .contains(DocumentRouter.shard(Integer.toString(i), routing, index));
+            }
         }
     }
 

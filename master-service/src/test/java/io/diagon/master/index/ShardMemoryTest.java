@@ -44,7 +44,8 @@ class ShardMemoryTest {
     @Test
     void anIndexGetsNewFieldsAboveTheLimit() {
         IndexMetadata.Builder index = IndexMetadata.newBuilder().setUuid("u").setNumberOfShards(400);
-        ClusterStateMessage.Builder cluster = ClusterStateMessage.newBuilder().setFeatureLevel(2).addIndices(index);
+        ClusterStateMessage.Builder cluster =
+                ClusterStateMessage.newBuilder().setFeatureLevel(2).addIndices(index);
         for (int i = 0; i < 1000; i++) {
             index.getMappingBuilder().addPropertiesBuilder().setName("f" + i);
         }

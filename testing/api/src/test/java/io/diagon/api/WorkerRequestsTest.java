@@ -82,6 +82,14 @@ class WorkerRequestsTest extends SecureClusterTest {
     }
 
     @Test
+    void aSmallRequestWithManyLongErrorsMoves() {
+        ADMIN.ok("PUT", "/quoted", "{\"settings\": {\"search.default_pipeline\": \"" + TEXT + "\"}}");
+
+        inWorker("errors", "POST", "/quoted/_msearch?filter_path=took", "{}\n{}\n".repeat(50));
+        ADMIN.ok("DELETE", "/quoted", "");
+    }
+
+    @Test
     void namesThatOtherPartsRepeatAreShort() {
         String name = "a".repeat(2000);
 

@@ -106,7 +106,7 @@ class MultiSearchEndpoint implements RestEndpoint {
             running.add(executor.submit(Trace.current().bound(() -> {
                 RequestMemory part = memory.part();
                 try {
-                    JsonResponse item = search(line, access, task, part);
+                    JsonResponse item = search(line, access, task, part, memory);
                     if (item.status() != 200) {
                         part.close(); // frees its memory for the other searches
                     }
@@ -140,7 +140,9 @@ class MultiSearchEndpoint implements RestEndpoint {
         return items;
     }
 
-    private JsonResponse search(MultiSearchParser.Search line, Access access, Task task, RequestMemory memory) {
+    /** @param whole pays for an error, which outlives the memory of its search */
+    private JsonResponse search(
+            MultiSearchParser.Search line, Access access, Task task, RequestMemory memory, RequestMemory whole) {
         SearchRequest search;
         Caller caller = Caller.of(access, memory, line.body()).withParent(task);
         // The memory of the parsed body is released as soon as the request is built.
@@ -153,6 +155,7 @@ class MultiSearchEndpoint implements RestEndpoint {
             }
             search = searches.prepare(caller, line.parameters().indices(), source, source.options());
         } catch (SearchException failure) {
+            whole.addError(failure);
             return ShardFailureWriter.ofAllShards(failure)
                     .map(ShardFailureWriter::response)
                     .orElseGet(() -> RestResponse.error(failure));
@@ -164,6 +167,7 @@ class MultiSearchEndpoint implements RestEndpoint {
         } catch (SearchPhaseException failure) {
             return ShardFailureWriter.response(failure);
         } catch (SearchException failure) {
+            whole.addError(failure);
             return RestResponse.error(failure);
         }
     }

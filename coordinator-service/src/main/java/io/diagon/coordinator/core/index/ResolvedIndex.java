@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.AliasMetadata;
 import io.diagon.protocol.cluster.IndexMetadata;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 
@@ -46,7 +47,7 @@ public record ResolvedIndex(IndexMetadata index, Set<String> names) {
         lists.forEach(list -> RequestScope.current().spend((long) CHARACTER_BYTES * list.length()));
         return lists.contains("")
                 ? Set.of()
-                : Set.copyOf(List.of(String.join(",", lists).split(",", -1)));
+                : new HashSet<>(List.of(String.join(",", lists).split(",", -1))); // Set.copyOf is slow on collisions
     }
 
     private AliasMetadata alias(String name) {
