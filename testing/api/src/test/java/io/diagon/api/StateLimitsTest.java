@@ -38,7 +38,8 @@ class StateLimitsTest extends SharedClusterTest {
     @Test
     void anAutomaticExpansionCountsBeforeItHappens() {
         rest.put("/_cluster/settings", "{\"persistent\": {\"cluster.max_shards_per_node\": 3}}");
-        rest.put("/first", "");
+        rest.put("/_snapshot/bucket", "{\"type\": \"fs\", \"settings\": {\"location\": \"expanded\"}}");
+        rest.put("/first", "{\"settings\": {\"remote_store.repository\": \"bucket\"}}");
 
         assertBadRequest("PUT", "/first/_settings", "{\"auto_expand_replicas\": \"9-9\"}", "total shards");
         assertBadRequest("PUT", "/first/_settings", "{\"auto_expand_search_replicas\": \"9-9\"}", "total shards");
