@@ -9,4 +9,5 @@ if ! command -v mvn >/dev/null; then
   . .mvn/wrapper/maven-wrapper.properties
   PATH=$(scripts/download "$distributionUrl" "$distributionSha256Sum")/bin:$PATH
 fi
-exec ${MAVEN:-mvn --batch-mode --no-transfer-progress} "$@"
+# Debian's Maven 3.8 does not read MAVEN_ARGS, and later versions must not get it twice.
+exec env -u MAVEN_ARGS ${MAVEN:-mvn --batch-mode --no-transfer-progress} ${MAVEN_ARGS:-} "$@"
