@@ -212,7 +212,7 @@ int32_t guarded_read(F&& body, const volatile int32_t* cancelled = nullptr) noex
   });
 }
 
-// A replay only restores what the node has had.
+// A replay needs no admission, because the node has held its operations before.
 void admit(const WriteBatch& batch) {
   if (batch.origin() == PRIMARY) AllocationGuard::admit_growth();
 }

@@ -249,7 +249,7 @@ final class FrontScope extends RequestScope {
         listed = description;
     }
 
-    /** Creates the task only now, so a request that nobody lists costs nothing. */
+    /** The first listing creates the task, so other requests allocate none. */
     synchronized Optional<Task> task(TaskRegistry registry) {
         TaskRegistry.Request description = listed;
         if (task == null && description != null) {

@@ -109,7 +109,7 @@ final class RestDispatcher {
         private Trace trace = Trace.NONE;
         /** Lets the worker answer; null: the request cannot move. */
         private @Nullable Runnable move;
-        /** Whether the request changes nothing, and nobody knows the length of its response yet. */
+        /** Whether the request changes nothing, and the length of its response is still unknown. */
         private boolean mayMoveForResponse;
 
         Exchange(

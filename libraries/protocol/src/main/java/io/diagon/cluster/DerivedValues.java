@@ -24,7 +24,7 @@ public final class DerivedValues {
         return (T) (known != null ? known : byKey.computeIfAbsent(key, _ -> compute.get()));
     }
 
-    /** Two states with the same content are equal, whatever was computed from them. */
+    /** Derived values do not affect the equality of two states. */
     @Override
     public boolean equals(@Nullable Object other) {
         return other instanceof DerivedValues;

@@ -183,7 +183,7 @@ public record Access(
 
     /**
      * Checks the alias that a rollover passes on. It must give the user no permission that the name of the new index
-     * does not. Only the next name of a series may rely on the alias, and only as far as the old name did.
+     * does not. The next name of a series needs only the permissions that the old name had.
      */
     public void checkRollover(String alias, String oldName, String newName, boolean isNextName) {
         Privileges privileges = user.privileges();

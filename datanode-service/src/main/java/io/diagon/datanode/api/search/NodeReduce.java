@@ -38,7 +38,7 @@ final class NodeReduce {
     private static final int MIN_BYTES = 32 << 10;
 
     private static final int MANY_SHARDS = 16;
-    /** Nobody pays for the parsed aggregations of a request, which may take twenty times their bytes. */
+    /** No account covers the parsed aggregations of a request. They may take twenty times their bytes. */
     private static final int MAX_DEFINITION_BYTES = 256 << 10;
 
     /** All merges together take only a part of the request breaker, because other searches fail without memory. */

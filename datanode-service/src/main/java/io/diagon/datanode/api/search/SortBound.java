@@ -69,7 +69,7 @@ final class SortBound {
 
     /**
      * The first sort value of each hit; none unless all are longs. The hits are the first field. All else stays
-     * encoded, because nobody pays for its objects, and a sort may have any number of fields.
+     * encoded, because no account covers its objects, and a sort may have any number of fields.
      */
     private static long[] firstValues(ByteString response) {
         try {
