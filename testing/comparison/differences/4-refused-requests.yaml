@@ -46,24 +46,6 @@ differences:
     body: {"script": {"source": "long sum = 0; for (int i = 0; i < 300; i++) { sum += new byte[1000000].length } return sum"}}
     shows: {at: status, opensearch: 200, diagon: 400}
 
-  classes-of-scripts:
-    case: '`MessageFormat`, `ChoiceFormat`, `Formatter`, `AttributedString`, `Bidi`, `RuleBasedCollator`, `Observable`, `forEachRemaining`, `Pattern.asPredicate`, `Matcher.usePattern`, `DecimalFormat.setParseBigDecimal`, the setters of `DateFormatSymbols`'
-    opensearch: available
-    diagon: a compile error
-    why: limit
-    request: POST /_scripts/painless/_execute
-    body: {"script": {"source": "new Formatter().format('%s', new def[] {1}).toString()"}}
-    shows: {at: status, opensearch: 200, diagon: 400}
-
-  method-references:
-    case: A reference to a method whose cost is not known to be small, such as `String::format` or `list::contains`
-    opensearch: works
-    diagon: a compile error; a lambda works
-    why: limit
-    request: POST /_scripts/painless/_execute
-    body: {"script": {"source": "def texts = ['%s': new def[] {1}]; texts.replaceAll(String::format); texts"}}
-    shows: {at: status, opensearch: 200, diagon: 400}
-
   changing-params:
     case: Changing `params` in a script of a search
     opensearch: works

@@ -1,24 +1,17 @@
 package io.diagon.engine;
 
-import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.UnsafeByteOperations;
-import io.diagon.block.BlockColumn;
-import io.diagon.block.DocumentBlock;
 import io.diagon.block.ScriptHost;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.protocol.common.ValueFormat;
+import io.diagon.memory.MemoryAccount;
+import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.script.ScriptField;
-import io.diagon.protocol.script.ScriptValues;
-import java.lang.foreign.Arena;
+import io.diagon.protocol.worker.ScriptCall;
+import io.diagon.protocol.worker.ScriptReply;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
-import java.nio.charset.StandardCharsets;
-import java.util.HashMap;
-import java.util.Map;
-import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -37,20 +30,12 @@ public final class NativeScripts {
     private static final int MEMBERS = 9;
     private static final int OPEN = 0;
     private static final int COMBINE = 2;
-    private static final int MAX_BLOCK = 1024;
-    private static final String STORED = "..stored\n";
-    /** Each shard of a search copies a script with its parameters to the heap, and parses it there. */
-    private static final long MAX_SCRIPT_BYTES = Runtime.getRuntime().maxMemory() / 64;
-
-    /** For all columns that a script reads of one block. */
-    private static final long MAX_COLUMN_BYTES =
-            Math.max(32 << 20, Runtime.getRuntime().maxMemory() / 8);
+    private static final String LABEL = "<script>";
 
     private static final ScopedValue<NativeScripts> CURRENT = ScopedValue.newInstance();
     private static final long UPCALL = upcall();
 
     private final ScriptHost host;
-    private final double[] results = new double[MAX_BLOCK];
     private @Nullable Throwable failure;
 
     private NativeScripts(ScriptHost host) {
@@ -88,8 +73,7 @@ public final class NativeScripts {
     static int onCall(long address) {
         NativeScripts scripts = CURRENT.get();
         try {
-            scripts.answer(
-                    new Call(MemorySegment.ofAddress(address).reinterpret((long) MEMBERS * Long.BYTES), scripts.host));
+            scripts.answer(NativeColumns.at(address, (long) MEMBERS * Long.BYTES));
             return 0;
         } catch (Throwable e) {
             scripts.failure = e;
@@ -97,138 +81,46 @@ public final class NativeScripts {
         }
     }
 
-    private void answer(Call call) throws InvalidProtocolBufferException {
-        int handle = (int) call.get(HANDLE);
-        if (call.get(OPERATION) == OPEN) {
-            if (call.get(SCRIPT_LENGTH) > MAX_SCRIPT_BYTES) {
-                throw SearchException.invalid(
-                        "a script with its parameters has more than [" + MAX_SCRIPT_BYTES + "] bytes");
-            }
-            handle = host.open(ScriptField.parseFrom(
-                    call.array(SCRIPT, call.get(SCRIPT_LENGTH)).toArray(ValueLayout.JAVA_BYTE)));
-            call.members.setAtIndex(ValueLayout.JAVA_LONG, HANDLE, handle);
-            call.members.setAtIndex(ValueLayout.JAVA_LONG, NEEDS_SCORES, host.needsScores(handle) ? 1 : 0);
-        } else if (call.get(OPERATION) == COMBINE) {
-            call.answer(ScriptValues.newBuilder()
-                    .addTexts(host.combine(handle, call.bucket(0)))
-                    .build()
-                    .toByteString());
-        } else if (call.get(NUMBERS) == 0) {
-            call.answer(host.values(handle, call));
+    private void answer(MemorySegment members) throws InvalidProtocolBufferException {
+        long[] call = members.toArray(ValueLayout.JAVA_LONG);
+        int count = (int) call[COUNT];
+        ScriptReply reply;
+        try (RequestMemory memory = NativeTexts.WORKER.openMemory()) {
+            reply = host.answer(encode(call, memory.inSteps()), new NativeColumns(members.address(), count));
+        }
+        if (reply.hasOpened()) {
+            members.setAtIndex(ValueLayout.JAVA_LONG, HANDLE, reply.getOpened().getHandle());
+            members.setAtIndex(
+                    ValueLayout.JAVA_LONG, NEEDS_SCORES, reply.getOpened().getNeedsScores() ? 1 : 0);
+        } else if (call[NUMBERS] != 0) {
+            reply.getResult()
+                    .copyTo(NativeColumns.at(call[NUMBERS], (long) count * Double.BYTES)
+                            .asByteBuffer());
         } else {
-            host.numbers(handle, call, results);
-            MemorySegment.copy(
-                    results,
-                    0,
-                    call.array(NUMBERS, call.get(COUNT) * Double.BYTES),
-                    ValueLayout.JAVA_DOUBLE,
-                    0,
-                    call.size());
+            try (NativeCall arguments = new NativeCall()) {
+                NativeCall.Argument values = arguments.argument(reply.getResult());
+                NativeCall.check(
+                        DiagonLibrary.diagon_script_return(members.address(), values.address(), values.length()));
+            }
         }
     }
 
-    private static final class Call implements DocumentBlock {
-        private final MemorySegment members;
-        private final ScriptHost host;
-        private final int size;
-        private final MemorySegment scores;
-        private final MemorySegment buckets;
-        private final Map<String, BlockColumn> columns = new HashMap<>();
-        private long columnBytes;
-
-        Call(MemorySegment members, ScriptHost host) {
-            this.host = host;
-            this.members = members;
-            this.size = (int) get(COUNT);
-            this.scores = array(SCORES, (long) size * Double.BYTES);
-            this.buckets = array(BUCKETS, Math.max(1L, size) * Integer.BYTES);
+    private static ScriptCall encode(long[] call, MemoryAccount memory) throws InvalidProtocolBufferException {
+        ScriptCall.Builder message = ScriptCall.newBuilder().setHandle((int) call[HANDLE]);
+        if (call[OPERATION] == OPEN) {
+            memory.add(2 * call[SCRIPT_LENGTH], LABEL); // its parsed form
+            message.getOpenBuilder()
+                    .setField(ScriptField.parseFrom(NativeColumns.copy(call[SCRIPT], call[SCRIPT_LENGTH], memory)));
+        } else if (call[OPERATION] == COMBINE) {
+            message.setCombineBucket(
+                    NativeColumns.at(call[BUCKETS], Integer.BYTES).get(ValueLayout.JAVA_INT, 0));
+        } else {
+            message.getRunBuilder()
+                    .setDocuments((int) call[COUNT])
+                    .setScores(NativeColumns.copy(call[SCORES], call[COUNT] * Double.BYTES, memory))
+                    .setBuckets(NativeColumns.copy(call[BUCKETS], call[COUNT] * Integer.BYTES, memory))
+                    .setWantsNumbers(call[NUMBERS] != 0);
         }
-
-        long get(int member) {
-            return members.getAtIndex(ValueLayout.JAVA_LONG, member);
-        }
-
-        MemorySegment array(int member, long bytes) {
-            return MemorySegment.ofAddress(get(member)).reinterpret(bytes);
-        }
-
-        void answer(ByteString values) {
-            try (NativeCall call = new NativeCall()) {
-                NativeCall.Argument encoded = call.argument(values);
-                NativeCall.check(
-                        DiagonLibrary.diagon_script_return(members.address(), encoded.address(), encoded.length()));
-            }
-        }
-
-        @Override
-        public int size() {
-            return size;
-        }
-
-        @Override
-        public double score(int document) {
-            return scores.address() == 0 ? 0 : (float) scores.getAtIndex(ValueLayout.JAVA_DOUBLE, document);
-        }
-
-        @Override
-        public int bucket(int document) {
-            return buckets.address() == 0 ? 0 : buckets.getAtIndex(ValueLayout.JAVA_INT, document);
-        }
-
-        @Override
-        public @Nullable BlockColumn column(String field) {
-            // The engine frees these values before the end of the block.
-            return field.equals("_source") || field.startsWith(STORED)
-                    ? null
-                    : columns.computeIfAbsent(field, this::readColumn);
-        }
-
-        private @Nullable BlockColumn readColumn(String field) {
-            if (columnBytes > MAX_COLUMN_BYTES) {
-                throw new SearchException(
-                        ErrorCode.SCRIPT,
-                        "the fields that a script reads have more than [" + MAX_COLUMN_BYTES + "] bytes");
-            }
-            BlockColumn column = read(field, 0, size);
-            columnBytes += column == null ? 0 : column.heapBytes() + 2L * field.length();
-            return column;
-        }
-
-        @Override
-        public String type(String field) {
-            BlockColumn type = read("..type\n" + field, 0, 1);
-            return type == null ? "" : new String(type.bytes(0), StandardCharsets.UTF_8);
-        }
-
-        @Override
-        public byte @Nullable [] stored(String field, int document) {
-            BlockColumn encoded = read(STORED + field, document, 1);
-            return encoded == null ? null : encoded.bytes(0);
-        }
-
-        @Override
-        public ByteString source(int document) {
-            return UnsafeByteOperations.unsafeWrap(
-                    Objects.requireNonNull(read("_source", document, 1)).bytes(0));
-        }
-
-        private @Nullable BlockColumn read(String field, int from, int count) {
-            try (NativeCall call = new NativeCall();
-                    Arena arena = Arena.ofConfined()) {
-                NativeCall.Argument name = call.argument(ByteString.copyFromUtf8(field));
-                MemorySegment out = arena.allocate(ValueLayout.JAVA_LONG, 3);
-                NativeCall.check(DiagonLibrary.diagon_script_read(
-                        members.address(), name.address(), name.length(), from, count, out.address()));
-                long[] column = out.toArray(ValueLayout.JAVA_LONG);
-                return column[0] == 0
-                        ? null
-                        : new BlockColumn(
-                                ValueFormat.Kind.forNumber((int) column[0]),
-                                column[1],
-                                column[2],
-                                count,
-                                host::expectHeap);
-            }
-        }
+        return message.build();
     }
 }

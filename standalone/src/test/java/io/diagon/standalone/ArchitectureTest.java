@@ -1,5 +1,6 @@
 package io.diagon.standalone;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
@@ -191,6 +192,22 @@ class ArchitectureTest {
                 .should()
                 .accessClassesThat()
                 .haveSimpleName("TextService")
+                .check(ALL);
+    }
+
+    @Test
+    void aDataNodeRunsNoOtherScriptsThanFormulas() {
+        noClasses()
+                .that()
+                .resideInAnyPackage("io.diagon.datanode..", "io.diagon.engine")
+                .should()
+                .dependOnClassesThat()
+                .haveNameMatching("io.diagon.script.(painless|wasm|shard(?!.ShardFormulas)).*")
+                .orShould()
+                .callMethodWhere(describe(
+                        "compiles or runs a script",
+                        call -> call.getTargetOwner().getSimpleName().equals("Scripts")
+                                && !call.getName().matches("<init>|resolved|count|addStats")))
                 .check(ALL);
     }
 

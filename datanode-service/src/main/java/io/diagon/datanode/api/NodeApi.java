@@ -116,7 +116,7 @@ public final class NodeApi {
                 .indices()
                 .getOrDefault(index, IndexMetadata.getDefaultInstance())
                 .getOwner());
-        Scripts scripts = new Scripts(state::awaitVersion, NativeTexts.WORKER::trial);
+        Scripts scripts = new Scripts(state::awaitVersion);
         this.nodeStatistics = new NodeStatistics(sources, metrics.sampler(), scripts, storage.fileCache());
         this.sample = () -> nodeStatistics.sample(() ->
                 RepositoryMetrics.sample(storage.repositories().counters(), storage.fileCache(), lifecycle.remote()));

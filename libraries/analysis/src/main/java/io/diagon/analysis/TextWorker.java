@@ -4,31 +4,40 @@ import com.google.common.base.Suppliers;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.CodedInputStream;
 import io.diagon.analysis.worker.TextService;
+import io.diagon.block.ScriptHost;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.Ledger;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
 import io.diagon.memory.Sender;
+import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.worker.TextWork;
 import io.diagon.protocol.worker.TextWorkResult;
+import io.diagon.script.sandbox.Sandbox;
+import io.diagon.script.shard.ShardScripts;
 import io.diagon.worker.FrameSocket;
 import io.diagon.worker.Supervisor;
 import io.diagon.worker.WorkerCall;
 import io.diagon.worker.WorkerCommand;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The data node's side of its worker, which runs analyzers, regular expressions and the scripts of updates. Until
+ * The data node's side of its worker, which runs analyzers, regular expressions and scripts. Until
  * {@link #useProcesses}, the work runs on the calling thread and has no limits. Thread-safe.
  */
 public final class TextWorker {
     /** Only for work that hangs without computing. {@code CpuBudget} has the limits. */
     private static final Duration DEADLINE = Duration.ofMinutes(5);
+    /** A search has its own. */
+    private static final Duration NO_DEADLINE = ChronoUnit.FOREVER.getDuration();
     /** Other calls may fill the heap of the worker or of the node for a while. */
     private static final int ESSENTIAL_ATTEMPTS = 5;
 
@@ -79,10 +88,28 @@ public final class TextWorker {
         return owner.equals(user) ? sender() : sender() + " in the indices of [" + owner + "]";
     }
 
-    /** Lets a child process try work that the node must then do itself. Throws like {@link #call}. */
-    public void trial(TextWork work) {
-        if (supervisor != null) {
-            call(sender(), work);
+    /**
+     * Runs a request to a shard whose scripts go to the worker. If another user ends the worker, the request runs again.
+     *
+     * @param isOverdue ends the scripts with SCRIPT. Other threads call it too
+     * @return the statistics of the scripts
+     */
+    public TextWorkResult runScripts(ShardId shard, BooleanSupplier isOverdue, Consumer<ScriptHost> request) {
+        TextWork work = TextWork.newBuilder().setScriptsOfShard(shard).build();
+        Supervisor processes = supervisor;
+        if (processes == null) {
+            ShardScripts scripts = inProcess.get().scriptsOf(shard);
+            request.accept((call, columns) -> Sandbox.until(
+                    isOverdue,
+                    () -> scripts.answer(call, (name, from) -> columns.read(name, from, Sandbox.account()))));
+            return inProcess.get().answer(work);
+        }
+        WorkerCall call = new WorkerCall(sender(), System.nanoTime(), NO_DEADLINE);
+        try {
+            return processes.call(
+                    call, socket -> new ScriptCalls(socket, messages, isOverdue).run(call, work, request));
+        } catch (SearchException failed) {
+            throw failed.code() == ErrorCode.TASK_CANCELLED && isOverdue.getAsBoolean() ? Sandbox.outOfTime() : failed;
         }
     }
 

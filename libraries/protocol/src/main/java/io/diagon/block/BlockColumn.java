@@ -1,58 +1,35 @@
 package io.diagon.block;
 
-import io.diagon.error.ErrorCode;
-import io.diagon.error.SearchException;
+import com.google.protobuf.ByteString;
 import io.diagon.protocol.common.ValueFormat;
-import java.lang.foreign.MemorySegment;
-import java.lang.foreign.ValueLayout;
+import io.diagon.protocol.worker.ScriptColumn;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.LongBuffer;
-import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The values of a field for a {@link DocumentBlock}: a copy of a {@code diagon_script_column}. Texts stay in the memory
- * of the engine until they are read.
- */
+/** The values of a field for a {@link DocumentBlock}. */
 public final class BlockColumn {
-    private static final long MAX_WORDS = 2 << 20;
-    /** The objects of one text in a list. */
-    private static final int TEXT_BYTES = 64;
-
     private final ValueFormat.Kind kind;
     /** Null: each document has one value. */
     private final int @Nullable [] offsets;
 
     private final long[] values;
+    private final ByteString texts;
 
-    private final LongConsumer expectHeap;
-
-    /**
-     * The longs are addresses.
-     *
-     * @param expectHeap see {@link ScriptHost#expectHeap}
-     */
-    public BlockColumn(ValueFormat.Kind kind, long offsets, long values, int documents, LongConsumer expectHeap) {
-        this.expectHeap = expectHeap;
-        this.kind = kind;
-        this.offsets = offsets == 0
-                ? null
-                : at(offsets, (documents + 1L) * Integer.BYTES).toArray(ValueLayout.JAVA_INT);
-        long words = (kind == ValueFormat.Kind.STRING || kind == ValueFormat.Kind.IP ? 2L : 1L) * first(documents);
-        if (words > MAX_WORDS) {
-            throw new SearchException(
-                    ErrorCode.SCRIPT, "a field has too many values for a script [" + first(documents) + "]");
+    BlockColumn(ScriptColumn column) {
+        kind = column.getKind();
+        offsets = column.getOffsets().isEmpty() ? null : new int[column.getDocuments() + 1];
+        if (offsets != null) {
+            buffer(column.getOffsets()).asIntBuffer().get(offsets);
         }
-        expectHeap.accept((words + documents) * Long.BYTES);
-        this.values = at(values, words * Long.BYTES).toArray(ValueLayout.JAVA_LONG);
+        values = new long[column.getValues().size() / Long.BYTES];
+        buffer(column.getValues()).asLongBuffer().get(values);
+        texts = column.getTexts();
     }
 
-    private static MemorySegment at(long address, long bytes) {
-        return MemorySegment.ofAddress(address).reinterpret(bytes);
-    }
-
-    /** The heap of the values. */
-    public long heapBytes() {
-        return (long) values.length * Long.BYTES;
+    static ByteBuffer buffer(ByteString numbers) {
+        return numbers.asReadOnlyByteBuffer().order(ByteOrder.nativeOrder());
     }
 
     /** Decides how to read a value: STRING and IP need {@link #bytes}, and all other kinds are 64-bit words. */
@@ -75,7 +52,7 @@ public final class BlockColumn {
         return offsets == null ? 1 : offsets[document + 1] - offsets[document];
     }
 
-    /** An integer, or the bits of a double. */
+    /** An integer, or the bits of a double. Texts with the same bits are equal, and most equal texts have them. */
     public long bits(int index) {
         return values[index];
     }
@@ -109,14 +86,9 @@ public final class BlockColumn {
         return kind == ValueFormat.Kind.UNSIGNED_LONG && bits < 0 ? (double) bits + 0x1p64 : (double) bits;
     }
 
-    /** STRING values with the same id are equal. Equal values mostly have the same id. */
-    public long textId(int index) {
-        return values[2 * index];
-    }
-
-    /** Copies a STRING or IP value from the memory of the engine, which must still hold the block. */
+    /** Copies a STRING or IP value. */
     public byte[] bytes(int index) {
-        expectHeap.accept(4 * values[2 * index + 1] + TEXT_BYTES); // with the copies that make a string of it
-        return at(values[2 * index], values[2 * index + 1]).toArray(ValueLayout.JAVA_BYTE);
+        int start = (int) (values[index] >>> Integer.SIZE);
+        return texts.substring(start, start + (int) values[index]).toByteArray();
     }
 }

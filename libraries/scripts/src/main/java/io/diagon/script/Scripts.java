@@ -11,7 +11,7 @@ import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.StoredCode;
 import io.diagon.protocol.script.Script;
 import io.diagon.protocol.shard.JvmAndHost;
-import io.diagon.protocol.worker.TextWork;
+import io.diagon.protocol.worker.ScriptCall;
 import io.diagon.protocol.worker.TextWorkResult;
 import io.diagon.script.painless.PainlessCompiler;
 import io.diagon.script.runtime.CompiledScript;
@@ -37,8 +37,6 @@ public final class Scripts {
 
     private static final int MIN_WEIGHT = 32 << 10;
     private static final int WEIGHT_PER_CHARACTER = 20;
-    /** The heap that a compiler may hold, by the limits of its input. */
-    private static final long COMPILER_BYTES = 48 << 20;
 
     private record Source(Script.Context context, String lang, String text) {
         Source(Script inline) {
@@ -47,7 +45,6 @@ public final class Scripts {
     }
 
     private final LongFunction<ClusterState> state;
-    private final Consumer<TextWork> trial;
     private final boolean checksSize;
     private final LongAdder compilationsOfWorker = new LongAdder();
     private final LongAdder evictionsOfWorker = new LongAdder();
@@ -65,17 +62,11 @@ public final class Scripts {
 
     /** @param state returns the cluster state, after a limited wait for the given version */
     public Scripts(LongFunction<ClusterState> state) {
-        this(state, _ -> {});
+        this(state, true);
     }
 
-    /** @param trial compiles new code in a worker first, and throws if that fails */
-    public Scripts(LongFunction<ClusterState> state, Consumer<TextWork> trial) {
-        this(state, trial, true);
-    }
-
-    private Scripts(LongFunction<ClusterState> state, Consumer<TextWork> trial, boolean checksSize) {
+    private Scripts(LongFunction<ClusterState> state, boolean checksSize) {
         this.state = state;
-        this.trial = trial;
         this.checksSize = checksSize;
     }
 
@@ -86,7 +77,7 @@ public final class Scripts {
 
     /** For a worker, which has no cluster state. It gets only {@link #resolved} scripts. */
     public static Scripts ofResolved() {
-        return new Scripts(_ -> ClusterState.UNKNOWN, _ -> {}, false);
+        return new Scripts(_ -> ClusterState.UNKNOWN, false);
     }
 
     /** Fails with RESOURCE_NOT_FOUND if the state lacks the stored script or function. */
@@ -123,11 +114,6 @@ public final class Scripts {
                 .build();
     }
 
-    /** The same, with the state of this node. */
-    public Script inlined(Script script) {
-        return script.hasId() ? inlined(state.apply(script.getStateVersion()), script) : script;
-    }
-
     /** Returns a new map each time, because scripts may change it. */
     public static Map<String, @Nullable Object> params(Script script) {
         return params(script, Sandbox.account());
@@ -140,15 +126,7 @@ public final class Scripts {
 
     /** Resolves a stored script first. The result is cached by context, language and source. */
     public CompiledScript compile(Script script) {
-        Script inline = resolved(script);
-        return scripts.get(new Source(inline), source -> {
-            Sandbox.checkDeadline();
-            trial.accept(TextWork.newBuilder()
-                    .setCompileScript(inline.toBuilder().clearParams())
-                    .build());
-            expectCompiler(source.text.length());
-            return compile(source);
-        });
+        return scripts.get(new Source(resolved(script)), Scripts::compile);
     }
 
     /** Checks the size of an inline script, or inlines a stored one. */
@@ -156,12 +134,26 @@ public final class Scripts {
         if (checksSize && !script.hasId()) {
             checkSize(script.getSource(), state.apply(0));
         }
-        return inlined(script);
+        return script.hasId() ? inlined(state.apply(script.getStateVersion()), script) : script;
     }
 
-    /** Compiles a resolved script and drops the result. Fails with SCRIPT or ILLEGAL_ARGUMENT. */
-    public static void check(Script script) {
-        var _ = compile(new Source(script));
+    /** Adds all stored code that the scripts of a search need in a worker. */
+    public ScriptCall.Open resolved(ScriptCall.Open open) {
+        Script script = open.getField().getScript();
+        ScriptCall.Open.Builder resolved = open.toBuilder();
+        if (script.hasUdf()) {
+            return resolved.setFunction(stored(state.apply(script.getStateVersion()), script))
+                    .build();
+        }
+        Script.Builder inline = resolved(script).toBuilder().clearReduce();
+        if (script.hasInit()) {
+            inline.setInit(resolved(script.getInit()));
+        }
+        if (script.hasCombine()) {
+            inline.setCombine(resolved(script.getCombine()));
+        }
+        resolved.getFieldBuilder().setScript(inline);
+        return resolved.build();
     }
 
     /** Counts the compilations of the node's worker as those of the node. */
@@ -191,11 +183,6 @@ public final class Scripts {
         }
     }
 
-    /** A parser may hold a KiB for each byte of code. */
-    private static void expectCompiler(long codeBytes) {
-        Sandbox.expectHeap(Math.min(codeBytes << 10, COMPILER_BYTES));
-    }
-
     private static CompiledScript compile(Source source) {
         Sandbox.checkDeadline();
 
@@ -208,11 +195,12 @@ public final class Scripts {
 
     /** Compiles a stored WASM function, or takes it from the cache. Fails with RESOURCE_NOT_FOUND if unknown. */
     public WasmFunction function(Script script) {
-        return functions.get(stored(state.apply(script.getStateVersion()), script), code -> {
-            trial.accept(TextWork.newBuilder().setCompileFunction(code).build());
-            expectCompiler(code.getModule().size());
-            return WasmFunction.compile(code);
-        });
+        return function(stored(state.apply(script.getStateVersion()), script));
+    }
+
+    /** Compiles a function, or takes it from the cache. */
+    public WasmFunction function(StoredCode code) {
+        return functions.get(code, WasmFunction::compile);
     }
 
     /** Runs a script once, and returns its result as {@link PlainValues}. */

@@ -13,6 +13,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.concurrent.ThreadFactory;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -89,13 +90,17 @@ public final class Worker {
 
     /** Takes calls until the process ends. */
     public void serve(Handler handler) throws IOException {
+        serve(Thread.ofPlatform().name("request-", 0).daemon().factory(), handler);
+    }
+
+    /** @param threads makes platform threads */
+    public void serve(ThreadFactory threads, Handler handler) throws IOException {
         KernelThread.lowerPriorityOfProcess();
-        try (var _ = FrameSocket.listen(
-                socket(), Thread.ofPlatform().name("request-", 0).daemon().factory(), socket -> {
-                    while (answer(CallHeader.parseFrom(socket.receive(MAX_HEADER_BYTES)), handler, socket)) {}
-                    // The node may still send, and reads the failure only afterwards.
-                    socket.discardInput();
-                })) {
+        try (var _ = FrameSocket.listen(socket(), threads, socket -> {
+            while (answer(CallHeader.parseFrom(socket.receive(MAX_HEADER_BYTES)), handler, socket)) {}
+            // The node may still send, and reads the failure only afterwards.
+            socket.discardInput();
+        })) {
             watchdog.run();
         }
     }

@@ -203,7 +203,7 @@ public final class WorkerPool implements AutoCloseable {
         });
     }
 
-    /** Counts a task of the current user that was too short for this pool, and ran on an event loop. */
+    /** Counts work of the current user that ran outside this pool: on an event loop, or in the worker. */
     public void countCpu(long nanos) {
         ledger.addCpu(CurrentUser.name(), nanos);
     }

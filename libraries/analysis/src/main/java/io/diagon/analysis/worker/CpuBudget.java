@@ -20,7 +20,7 @@ public final class CpuBudget {
     /** The allowance of a text; a hundred times the time of most analyzers. */
     private static final long NANOS_PER_BYTE = 20_000;
     /** For the analyzers of an index, an {@code _analyze} request, or a script. */
-    private static final long BUILD_NANOS = TimeUnit.SECONDS.toNanos(20);
+    static final long BUILD_NANOS = TimeUnit.SECONDS.toNanos(20);
     /** A replica may be slower than its primary, and must still index the same terms. */
     private static final int ESSENTIAL_FACTOR = 10;
 
@@ -64,7 +64,7 @@ public final class CpuBudget {
         }
     }
 
-    private long usedNanos() {
+    long usedNanos() {
         return task == null ? 0 : task.cpuNanos();
     }
 

@@ -7,13 +7,16 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestScope;
 import io.diagon.protocol.common.Failure;
+import io.diagon.protocol.common.ShardId;
+import io.diagon.protocol.shard.JvmAndHost;
 import io.diagon.protocol.text.TextRequest;
 import io.diagon.protocol.text.TextResponse;
 import io.diagon.protocol.text.Tokens;
 import io.diagon.protocol.worker.TextWork;
 import io.diagon.protocol.worker.TextWorkResult;
 import io.diagon.script.Scripts;
-import io.diagon.script.wasm.WasmFunction;
+import io.diagon.script.sandbox.SandboxThread;
+import io.diagon.script.shard.ShardScripts;
 import io.diagon.worker.Worker;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -29,15 +32,26 @@ public final class TextService {
     public static final int RESULT_BYTES = 4 << 20;
 
     private final AnalyzerCache analyzers = new AnalyzerCache();
-    private final UpdateScripts scripts = new UpdateScripts();
+    private final Scripts scripts = Scripts.ofResolved();
+    private JvmAndHost reported = JvmAndHost.getDefaultInstance();
 
     /** Runs the worker's process. */
     public static void main(String[] arguments) throws IOException {
         Worker worker = Worker.start();
         TextService service = new TextService();
         worker.onLowMemory(service.analyzers::clear);
-        worker.serve((_, socket) -> socket.send(service.answer(TextWork.parseFrom(socket.receive(Integer.MAX_VALUE)))
-                .toByteString()));
+        worker.serve(SandboxThread.factory("request-", 0), (task, socket) -> {
+            TextWork work = TextWork.parseFrom(socket.receive(Integer.MAX_VALUE));
+            if (work.hasScriptsOfShard()) {
+                new SearchScripts(task, socket, service.scriptsOf(work.getScriptsOfShard())).serve();
+            }
+            socket.send(service.answer(work).toByteString());
+        });
+    }
+
+    /** The caller passes the calls of one request to the result, and then gets the statistics with {@link #answer}. */
+    public ShardScripts scriptsOf(ShardId shard) {
+        return new ShardScripts(scripts, shard);
     }
 
     /** Invalid input gives a result with a failure. A cancellation is thrown. */
@@ -48,15 +62,24 @@ public final class TextService {
         try {
             switch (work.getKindCase()) {
                 case TEXT, BUILD -> analyze(work, budget, result);
-                case COMPILE_SCRIPT -> Scripts.check(work.getCompileScript());
-                case COMPILE_FUNCTION -> WasmFunction.compile(work.getCompileFunction());
-                case UPDATES -> scripts.update(work.getUpdates(), result);
+                case UPDATES -> {
+                    new UpdateScripts(scripts).update(work.getUpdates(), result);
+                    addStats(result);
+                }
+                case SCRIPTS_OF_SHARD -> addStats(result.setCpuNanos(budget.usedNanos()));
                 case KIND_NOT_SET -> throw new IllegalArgumentException("the call has no work");
             }
         } catch (IOException | RuntimeException | StackOverflowError invalid) {
             result.clear().setFailure(failureOf(invalid));
         }
         return result.build();
+    }
+
+    private synchronized void addStats(TextWorkResult.Builder result) {
+        JvmAndHost now = scripts.addStats(JvmAndHost.newBuilder()).build();
+        result.setScriptCompilations(now.getScriptCompilations() - reported.getScriptCompilations())
+                .setScriptEvictions(now.getScriptEvictions() - reported.getScriptEvictions());
+        reported = now;
     }
 
     private void analyze(TextWork work, CpuBudget budget, TextWorkResult.Builder result) throws IOException {

@@ -1,7 +1,6 @@
 package io.diagon.analysis.worker;
 
 import io.diagon.error.SearchException;
-import io.diagon.protocol.shard.JvmAndHost;
 import io.diagon.protocol.worker.ScriptedUpdates;
 import io.diagon.protocol.worker.TextWorkResult;
 import io.diagon.script.Scripts;
@@ -15,8 +14,11 @@ final class UpdateScripts {
     /** A call ends early, so the scripts of other shards get their turn. */
     private static final Duration TURN = Duration.ofMillis(10);
 
-    private final Scripts scripts = Scripts.ofResolved();
-    private JvmAndHost reported = JvmAndHost.getDefaultInstance();
+    private final Scripts scripts;
+
+    UpdateScripts(Scripts scripts) {
+        this.scripts = scripts;
+    }
 
     void update(ScriptedUpdates updates, TextWorkResult.Builder result) {
         BooleanSupplier isTurnOver = Sandbox.after(TURN);
@@ -29,7 +31,6 @@ final class UpdateScripts {
                 break;
             }
         }
-        addStats(result);
     }
 
     private TextWorkResult.Updated run(String index, ScriptedUpdates.Document document) {
@@ -53,12 +54,5 @@ final class UpdateScripts {
                     .setFailure(failed.toFailure())
                     .build();
         }
-    }
-
-    private synchronized void addStats(TextWorkResult.Builder result) {
-        JvmAndHost now = scripts.addStats(JvmAndHost.newBuilder()).build();
-        result.setScriptCompilations(now.getScriptCompilations() - reported.getScriptCompilations())
-                .setScriptEvictions(now.getScriptEvictions() - reported.getScriptEvictions());
-        reported = now;
     }
 }

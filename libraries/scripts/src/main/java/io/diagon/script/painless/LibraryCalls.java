@@ -38,11 +38,6 @@ public final class LibraryCalls {
     /** The heap of a letter of a pattern that is compiled and written, or of a character that is decomposed. */
     private static final int PATTERN_BYTES = 64;
 
-    /** No call makes more heap of a character, unless this class knows it. A split makes an object of each. */
-    private static final int CHARACTER_BYTES = 64;
-    /** The same for the size of other values, such as a list that becomes a set. */
-    private static final int COPY_FACTOR = 4;
-
     private static final Pattern FORMAT = Pattern.compile("%(?:\\d++\\$)?[-#+ 0,(<]*+(\\d*+)\\.?(\\d*+)");
 
     /** These visit all that their receiver contains, even if the arguments are scalars. */
@@ -172,11 +167,6 @@ public final class LibraryCalls {
         Sandbox.expect(own
                 + bytes
                 + (long) Math.min(extraBytes(name, receiver, arguments, own, bytes), Sandbox.MAX_BYTES + 1.0));
-        long characters = receiver instanceof String text ? text.length() : 0;
-        for (Object argument : arguments) {
-            characters += argument instanceof CharSequence text ? text.length() : 0;
-        }
-        Sandbox.expectHeap(COPY_FACTOR * (own + bytes) + CHARACTER_BYTES * characters);
     }
 
     private static double extraBytes(

@@ -3,33 +3,17 @@ package io.diagon.script.painless;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.opensearch.painless.lookup.PainlessLookup;
 import org.opensearch.painless.lookup.PainlessLookupBuilder;
 import org.opensearch.painless.spi.Allowlist;
 import org.opensearch.painless.spi.AllowlistClass;
 import org.opensearch.painless.spi.AllowlistLoader;
 
-/**
- * The classes and methods that scripts may use: those of OpenSearch, without a few whose time or memory the sandbox can
- * not bound.
- */
+/** The classes and methods that scripts may use: those of OpenSearch. */
 final class PainlessApi {
-    private static final Set<String> WITHOUT_MEMBERS = Set.of(
-            "java.lang.StackTraceElement",
-            "java.text.Annotation",
-            "java.text.AttributedString",
-            "java.text.Bidi",
-            "java.text.ChoiceFormat",
-            "java.text.MessageFormat",
-            "java.text.RuleBasedCollator",
-            "java.util.EventObject",
-            "java.util.Formatter",
-            "java.util.Observable");
-    private static final Pattern REMOVED_METHODS =
-            Pattern.compile("java.util.regex.(Pattern.asPredicate|Matcher.usePattern)"
-                    + "|java.text.(DecimalFormat.setParseBigDecimal|DateFormatSymbols.set.*)"
-                    + "|java.lang.CharSequence.replace(All|First)|.*.forEachRemaining");
+    /** See {@link Replacements}. */
+    private static final Set<String> REPLACED =
+            Set.of("java.lang.CharSequence.replaceAll", "java.lang.CharSequence.replaceFirst");
 
     /** Built when the first script is compiled. */
     static final PainlessLookup LOOKUP = PainlessLookupBuilder.buildFromAllowlists(allowlists());
@@ -64,16 +48,12 @@ final class PainlessApi {
     }
 
     private static AllowlistClass restricted(AllowlistClass type) {
-        boolean hasMembers = !WITHOUT_MEMBERS.contains(type.javaClassName);
         return new AllowlistClass(
                 type.origin,
                 type.javaClassName,
-                hasMembers ? type.allowlistConstructors : List.of(),
+                type.allowlistConstructors,
                 type.allowlistMethods.stream()
-                        .filter(method -> hasMembers
-                                && !REMOVED_METHODS
-                                        .matcher(type.javaClassName + '.' + method.methodName)
-                                        .matches())
+                        .filter(method -> !REPLACED.contains(type.javaClassName + '.' + method.methodName))
                         .toList(),
                 type.allowlistFields,
                 List.copyOf(type.painlessAnnotations.values()));

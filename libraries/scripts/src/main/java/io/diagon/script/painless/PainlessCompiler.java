@@ -25,7 +25,6 @@ import org.opensearch.painless.WriterConstants;
 import org.opensearch.painless.antlr.Walker;
 import org.opensearch.painless.ir.ClassNode;
 import org.opensearch.painless.lookup.PainlessLookup;
-import org.opensearch.painless.node.EFunctionRef;
 import org.opensearch.painless.node.ERegex;
 import org.opensearch.painless.node.SClass;
 import org.opensearch.painless.phase.DefaultConstantFoldingOptimizationPhase;
@@ -57,8 +56,7 @@ public final class PainlessCompiler {
         CompilerSettings settings = new CompilerSettings();
         settings.setRegexLimitFactor(REGEX_LIMIT_FACTOR);
         try {
-            ParseCost.check(source);
-            SClass tree = Walker.buildPainlessTree("script", source, settings);
+            SClass tree = parse(source, settings);
             ScriptScope scope = new ScriptScope(
                     PainlessApi.LOOKUP, settings, signature, "script", source, tree.getIdentifier() + 1);
             byte[] code = Metering.add(bytecode(tree, scope), PainlessCompiler::isUserCode, method -> {
@@ -82,6 +80,15 @@ public final class PainlessCompiler {
                             offset,
                             Math.max(0, offset - SHOWN),
                             Math.min(source.length(), offset + SHOWN));
+        }
+    }
+
+    private static SClass parse(String source, CompilerSettings settings) throws ReflectiveOperationException {
+        long start = Sandbox.allocatedBytes();
+        try {
+            return Walker.buildPainlessTree("script", source, settings);
+        } finally {
+            ParserCaches.afterParse(Sandbox.allocatedBytes() - start);
         }
     }
 
@@ -126,18 +133,8 @@ public final class PainlessCompiler {
                 .orElse(-1);
     }
 
-    /** Rejects code whose calls {@link CallGuards} would not see. */
+    /** Rejects regular expressions that run for long without reading a character. */
     private static final class UnguardedCode extends UserTreeBaseVisitor<ScriptScope> {
-        @Override
-        public void visitFunctionRef(EFunctionRef reference, ScriptScope scope) {
-            String owner = reference.getSymbol();
-            if (!MethodReferences.isBounded(
-                    owner, PainlessApi.LOOKUP.isValidCanonicalClassName(owner), reference.getMethodName())) {
-                throw reference.createError(new IllegalArgumentException(
-                        "use a lambda instead of the reference [" + owner + "::" + reference.getMethodName() + "]"));
-            }
-        }
-
         @Override
         public void visitRegex(ERegex regex, ScriptScope scope) {
             if (!regex.getFlags().contains("l") && EmptyMatches.areTooMany(regex.getPattern())) {
@@ -163,6 +160,9 @@ public final class PainlessCompiler {
                 try {
                     return script.run();
                 } catch (ScriptException failure) {
+                    if (failure.getCause() instanceof OutOfMemoryError full) {
+                        throw full; // another request may have filled the heap
+                    }
                     throw error((PainlessScript) script, Objects.requireNonNull(failure.getCause()));
                 } catch (Sandbox.LimitExceeded | LinkageError | AssertionError failure) {
                     throw error((PainlessScript) script, failure);

@@ -33,9 +33,7 @@ public final class DocumentLookup extends AbstractMap<String, ScriptDocValues<?>
     /** Whether the current document has a source or stored fields here. */
     private boolean hasFetched;
 
-    /**
-     * @param next null after a block, because the engine then frees its columns, while a script may have kept this map
-     */
+    /** @param next null after a block, because a script may have kept this map */
     public void setBlock(@Nullable DocumentBlock next) {
         block = next;
         fields.clear();

@@ -132,7 +132,7 @@ public sealed class FieldValues {
 
     /** Of a field with texts. Documents share the string of a short text. */
     public static final class Strings extends WithValue {
-        private static final int SLOTS = 256;
+        private static final int SLOTS = 1 << Byte.SIZE;
         private static final int MAX_SHARED_LENGTH = 256;
 
         private final long[] ids = new long[SLOTS];
@@ -144,8 +144,8 @@ public sealed class FieldValues {
 
         /** The first value in the order of their bytes. */
         public String getValue() {
-            long id = column.textId(first());
-            int slot = (int) (id >> 5) & (SLOTS - 1);
+            long id = column.bits(first());
+            int slot = (int) (id * 0x9E3779B97F4A7C15L >>> (Long.SIZE - Byte.SIZE));
             String text = texts[slot];
             if (text == null || ids[slot] != id) {
                 text = new String(column.bytes(first()), StandardCharsets.UTF_8);

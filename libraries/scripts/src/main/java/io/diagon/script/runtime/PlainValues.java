@@ -41,9 +41,6 @@ public final class PlainValues {
             .appendOffsetId()
             .toFormatter(Locale.ROOT);
 
-    /** A result is copied and encoded next. JSON takes six bytes for a control character. */
-    private static final int COPY_FACTOR = 6;
-
     private PlainValues() {}
 
     /** Fails with ILLEGAL_ARGUMENT if JSON can not hold the value. */
@@ -69,7 +66,6 @@ public final class PlainValues {
             throw invalid(
                     "the result of the script contains itself or has more than [" + Sandbox.MAX_BYTES + "] bytes");
         }
-        Sandbox.expectHeap(COPY_FACTOR * size);
         return size;
     }
 

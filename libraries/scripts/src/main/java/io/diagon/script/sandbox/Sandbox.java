@@ -4,12 +4,10 @@ import com.sun.management.ThreadMXBean;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.CpuScheduler;
-import io.diagon.memory.HeapGuard;
 import io.diagon.memory.MemoryAccount;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -18,7 +16,8 @@ import java.util.function.Supplier;
  * documents.
  *
  * <p>{@link Metering} makes the code count its instructions. Clocks cost more than most scripts, so they are only read
- * at checkpoints, which short runs never reach.
+ * at checkpoints, which short runs never reach. The limits give usual mistakes a clear error. They are no wall: a script
+ * that passes them ends its worker.
  */
 public final class Sandbox {
     /** What a run may allocate, garbage included. Also limits what the scripts of a request keep. */
@@ -34,12 +33,11 @@ public final class Sandbox {
     /** Reading the CPU time is a system call, so it is done this seldom. */
     private static final long CLOCK_NANOS = 1_000_000;
 
+    private static final String OUT_OF_TIME = "the scripts of the request have run out of time";
     private static final int RUNS_PER_DEADLINE_CHECK = 256;
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
-    /** The last allocation that each thread has announced. Other threads must leave room for it. */
-    private static final AtomicLong ANNOUNCED = new AtomicLong();
-    /** In a worker, scripts run on the thread of their call. */
+    /** A {@link SandboxThread} finds its sandbox faster. */
     private static final ThreadLocal<Sandbox> OF_OTHER_THREADS = ThreadLocal.withInitial(Sandbox::new);
 
     /** Scripts can not catch it, because it is no exception. */
@@ -61,12 +59,6 @@ public final class Sandbox {
     private long startCpuNanos;
     private long nextClockNanos;
     private long reservedBytes;
-    /** Expected since the allocated bytes were read. */
-    private long uncheckedBytes;
-    /** In allocated bytes of this thread. */
-    private long nextHeapCheck;
-    /** This thread's part of {@link #ANNOUNCED}. */
-    private long announcedBytes;
 
     Sandbox() {}
 
@@ -88,7 +80,6 @@ public final class Sandbox {
             return request.get();
         } finally {
             sandbox.isOverdue = outer;
-            sandbox.announce(0);
         }
     }
 
@@ -98,12 +89,11 @@ public final class Sandbox {
         return () -> System.nanoTime() - end > 0;
     }
 
-    /** Resets the limits of a run on this thread. Every 256th call also checks the heap and the deadline. */
+    /** Resets the limits of a run on this thread. Every 256th call also checks the deadline. */
     public static void beginRun() {
         Sandbox sandbox = current();
         sandbox.reset();
         if (++sandbox.runs % RUNS_PER_DEADLINE_CHECK == 0) {
-            sandbox.checkHeap(0);
             checkDeadline();
         }
     }
@@ -119,8 +109,13 @@ public final class Sandbox {
     /** Fails with SCRIPT if the request is overdue. Does nothing outside of {@link #until}. */
     public static void checkDeadline() {
         if (!current().awaitTurn()) {
-            throw new SearchException(ErrorCode.SCRIPT, "the scripts of the request have run out of time");
+            throw outOfTime();
         }
+    }
+
+    /** The error of a request that is overdue. */
+    public static SearchException outOfTime() {
+        return new SearchException(ErrorCode.SCRIPT, OUT_OF_TIME);
     }
 
     /** Called before each backward jump. */
@@ -160,34 +155,6 @@ public final class Sandbox {
         current().reservedBytes += bytes;
     }
 
-    /**
-     * Called before work that allocates about this many bytes, also outside of a run. Fails with CIRCUIT_BREAKING if
-     * the {@link HeapGuard} refuses. No estimate sees all that scripts keep, such as the capacity of an emptied list.
-     */
-    public static void expectHeap(long bytes) {
-        Sandbox sandbox = current();
-        sandbox.uncheckedBytes += bytes;
-        if (sandbox.uncheckedBytes > CHECKPOINT) {
-            sandbox.uncheckedBytes = 0;
-            sandbox.checkHeap(bytes);
-        }
-    }
-
-    private void checkHeap(long bytes) {
-        long allocated = allocatedBytes();
-        if (allocated + bytes > nextHeapCheck) {
-            HeapGuard.require(announce(bytes), "<script>");
-            nextHeapCheck = allocated + HeapGuard.STEP_BYTES;
-        }
-    }
-
-    /** Returns the bytes of all threads. */
-    private long announce(long bytes) {
-        long all = ANNOUNCED.addAndGet(bytes - announcedBytes);
-        announcedBytes = bytes;
-        return all;
-    }
-
     /** The bytes that this thread has allocated since it started. */
     public static long allocatedBytes() {
         return THREADS.getCurrentThreadAllocatedBytes();
@@ -219,11 +186,6 @@ public final class Sandbox {
         if (expectedBytes > MAX_BYTES - reservedBytes - (allocatedBytes() - startBytes)) {
             throw new LimitExceeded("the script allocates more than [" + MAX_BYTES + "] bytes");
         }
-        try {
-            checkHeap(expectedBytes);
-        } catch (SearchException full) {
-            throw new LimitExceeded(full.toFailure().getReason());
-        }
         nextCheckpoint = instructions + CHECKPOINT;
         if (System.nanoTime() - nextClockNanos > 0) {
             checkTime();
@@ -247,7 +209,7 @@ public final class Sandbox {
             throw new LimitExceeded("the script computes longer than [" + MAX_CPU_SECONDS + "s]");
         }
         if (!awaitTurn()) {
-            throw new LimitExceeded("the scripts of the request have run out of time");
+            throw new LimitExceeded(OUT_OF_TIME);
         }
         nextClockNanos = System.nanoTime() + CLOCK_NANOS;
     }

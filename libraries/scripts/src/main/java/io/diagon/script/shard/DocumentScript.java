@@ -25,13 +25,10 @@ import org.apache.lucene.search.Explanation;
 import org.jspecify.annotations.Nullable;
 import org.opensearch.script.ScoreScript.ExplanationHolder;
 
-/** A script that runs for each document of a block. */
+/** An inline script that runs for each document of a block. */
 final class DocumentScript {
-    private static final Set<Script.Context> WITH_ARGUMENTS =
+    static final Set<Script.Context> WITH_ARGUMENTS =
             EnumSet.of(Script.Context.SIMILARITY, Script.Context.SCRIPT_HEURISTIC, Script.Context.INTERVAL);
-
-    /** Fewer documents do not repay the compilation of a {@link Formula}. */
-    private static final int MIN_FORMULA_DOCUMENTS = 256;
 
     private static final int LARGE_BLOCK = 1000;
 
@@ -42,20 +39,15 @@ final class DocumentScript {
     private final DocumentLookup doc = new DocumentLookup();
     private final Supplier<@Nullable Object> instance;
     private final boolean hasField;
-    private @Nullable Formula formula;
     private @Nullable EqualInputs equalInputs;
-    private long documents;
 
     DocumentScript(Scripts scripts, Script script, Map<String, @Nullable Object> params, int salt) {
         this.script = script;
         this.compiled = scripts.compile(script);
         variables.doc = doc;
         variables.params = doc.params(params);
-        if (!WITH_ARGUMENTS.contains(script.getContext())) {
-            formula = Formula.of(scripts, scripts.inlined(script), params);
-        }
         if (script.getContext() == Script.Context.AGGS || script.getContext() == Script.Context.STRING_SORT) {
-            equalInputs = EqualInputs.of(scripts.inlined(script));
+            equalInputs = EqualInputs.of(script);
         }
         variables.salt = salt;
         this.hasField = !script.getField().isEmpty();
@@ -64,18 +56,6 @@ final class DocumentScript {
 
     boolean needsScores() {
         return compiled.needsScores();
-    }
-
-    /** Writes one number for each document, or returns false. After a failure, it does not try the formula again. */
-    boolean tryFormula(DocumentBlock block, double[] results) {
-        documents += block.size();
-        if (formula == null || documents < MIN_FORMULA_DOCUMENTS) {
-            return false;
-        }
-        if (!formula.tryRun(block, results)) {
-            formula = null;
-        }
-        return formula != null;
     }
 
     /** Adds the result of each document. Stops looking for equal inputs after a large block with few of them. */

@@ -104,14 +104,13 @@ final class EqualInputs {
         if (column == null || column.kind() == ValueFormat.Kind.DOUBLE || column.kind() == ValueFormat.Kind.IP) {
             return false;
         }
-        boolean isText = column.kind() == ValueFormat.Kind.STRING;
         boolean isPartOfDate = column.kind() == ValueFormat.Kind.DATE && (input.isHour || input.isDay);
         for (int document = 0, at = offset, width = 2 * inputs.size(); at < rows.length; document++, at += width) {
             rows[at] = column.count(document);
             if (rows[at] == 0) {
                 continue;
             }
-            long value = isText ? column.textId(column.first(document)) : column.bits(column.first(document));
+            long value = column.bits(column.first(document));
             if (isPartOfDate) {
                 long hours = Math.floorDiv(value, HOUR_MILLIS);
                 value = input.isHour ? Math.floorMod(hours, 24) : Math.floorDiv(hours, 24);

@@ -25,7 +25,9 @@ import org.jspecify.annotations.Nullable;
  * static and dynamic types alike. A formula has no effects, so the script itself repeats a block that fails.
  */
 final class Formula {
-    private static final int MAX_LENGTH = 2000;
+    private static final int MAX_LENGTH = 1000;
+    /** The parser looks ahead to the end of each parenthesis. */
+    private static final int MAX_PARENTHESES = 32;
 
     /** The pattern of {@code doc['field']} and {@code doc.name}. The member {@code empty} of a map is not a key. */
     static final String FIELD =
@@ -64,7 +66,9 @@ final class Formula {
     static @Nullable Formula of(Scripts scripts, Script script, Map<String, @Nullable Object> params) {
         if (!script.getLang().equals("painless")
                 || !script.getField().isEmpty()
-                || script.getSource().length() > MAX_LENGTH) {
+                || DocumentScript.WITH_ARGUMENTS.contains(script.getContext())
+                || script.getSource().length() > MAX_LENGTH
+                || script.getSource().chars().filter(letter -> letter == '(').count() > MAX_PARENTHESES) {
             return null;
         }
         boolean isFilter = script.getContext() == Script.Context.FILTER;

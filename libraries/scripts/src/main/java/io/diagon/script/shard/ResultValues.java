@@ -113,7 +113,6 @@ final class ResultValues {
         if (index == null) {
             textBytes += text.length() + TEXT_BYTES;
             Sandbox.checkKept(textBytes);
-            Sandbox.expectHeap(3L * text.length());
             index = textIndexes.size();
             textIndexes.put(text, index);
             values.addTexts(ByteString.copyFromUtf8(text));
@@ -134,11 +133,9 @@ final class ResultValues {
 
     /** Returns encoded {@link ScriptValues}. */
     ByteString build() {
-        ScriptValues others = values.build();
-        Sandbox.expectHeap(others.getSerializedSize() + (long) size * Long.BYTES);
         ByteBuffer packed = ByteBuffer.allocate(size * Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
         packed.asLongBuffer().put(numbers, 0, size);
-        return others.toByteString().concat(numbersField(packed));
+        return values.build().toByteString().concat(numbersField(packed));
     }
 
     /** Returns encoded {@link ScriptValues} with one double for each document. */
@@ -146,6 +143,13 @@ final class ResultValues {
         ByteBuffer packed = ByteBuffer.allocate(size * Double.BYTES).order(ByteOrder.LITTLE_ENDIAN);
         packed.asDoubleBuffer().put(numbers, 0, size);
         return numbersField(packed);
+    }
+
+    /** Returns the result of a block that wants numbers. */
+    static ByteString ofNumbers(double[] numbers, int size) {
+        ByteBuffer encoded = ByteBuffer.allocate(size * Double.BYTES).order(ByteOrder.nativeOrder());
+        encoded.asDoubleBuffer().put(numbers, 0, size);
+        return UnsafeByteOperations.unsafeWrap(encoded.array());
     }
 
     /** The builder of the message would write one number after the other. */

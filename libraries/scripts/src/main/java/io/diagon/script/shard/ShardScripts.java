@@ -1,27 +1,36 @@
 package io.diagon.script.shard;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
 import io.diagon.block.DocumentBlock;
-import io.diagon.block.ScriptHost;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.common.ValueFormat;
 import io.diagon.protocol.script.Script;
 import io.diagon.protocol.script.ScriptField;
+import io.diagon.protocol.script.ScriptValues;
+import io.diagon.protocol.worker.ScriptCall;
+import io.diagon.protocol.worker.ScriptColumn;
+import io.diagon.protocol.worker.ScriptReply;
 import io.diagon.script.Scripts;
 import io.diagon.script.runtime.JsonMaps;
 import io.diagon.script.sandbox.Sandbox;
 import io.diagon.script.wasm.WasmCall;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
-/** The scripts and WASM functions of one request on one shard. Limits the memory that they keep together. */
-public final class ShardScripts implements ScriptHost {
+/**
+ * The scripts and WASM functions of one request on one shard. Limits the memory that they keep together. For one thread.
+ */
+public final class ShardScripts {
     private sealed interface Opened {}
 
     private record OfScript(ScriptField field, DocumentScript script) implements Opened {}
@@ -39,6 +48,7 @@ public final class ShardScripts implements ScriptHost {
     private final Set<String> sources = new HashSet<>();
     private double[] numbers = {};
     private long paramsBytes;
+    private boolean hasState;
     /** Measuring states is slow. It is repeated when this thread has allocated so many bytes. */
     private long nextMeasurement = Sandbox.allocatedBytes() + Sandbox.MAX_BYTES / 2;
 
@@ -47,62 +57,84 @@ public final class ShardScripts implements ScriptHost {
         this.salt = shard.getIndexName().hashCode() << 10 | shard.getNumber(); // as in OpenSearch
     }
 
-    @Override
-    public int open(ScriptField field) {
+    /**
+     * Runs one operation. Fails with SCRIPT or ILLEGAL_ARGUMENT.
+     *
+     * @param columns see {@link DocumentBlock}
+     */
+    public ScriptReply answer(ScriptCall call, BiFunction<String, Integer, ScriptColumn> columns) {
+        ScriptReply.Builder reply = ScriptReply.newBuilder();
+        int handle = call.getHandle();
+        if (call.hasOpen()) {
+            open(call.getOpen());
+            reply.getOpenedBuilder().setHandle(opened.size() - 1).setNeedsScores(needsScores(opened.getLast()));
+        } else if (call.hasCombineBucket()) {
+            ByteString state = ((OfMetric) opened.get(handle)).states.combine(call.getCombineBucket());
+            reply.setResult(ScriptValues.newBuilder().addTexts(state).build().toByteString());
+        } else {
+            DocumentBlock block = new DocumentBlock(call.getRun(), columns);
+            reply.setResult(call.getRun().getWantsNumbers() ? numbers(handle, block) : values(handle, block));
+        }
+        return reply.build();
+    }
+
+    /** Whether a script may keep memory from one block to the next. */
+    public boolean hasState() {
+        return hasState;
+    }
+
+    private void open(ScriptCall.Open open) {
+        ScriptField field = open.getField();
         Script script = field.getScript();
         keep((long) (script.getSerializedSize() - script.getParams().size()) * JsonMaps.HEAP_BYTES);
-        String source = scripts.inlined(script).getSource();
+        String source = script.getSource();
         if (sources.add(source)) {
             keep(Scripts.weightOf(source)); // the cache cannot unload a class that is in use
         }
         Map<String, @Nullable Object> params = Scripts.params(script, (bytes, _) -> keep(bytes));
         if (script.hasUdf()) {
-            opened.add(new OfFunction(script, new WasmCall(scripts.function(script), params)));
+            opened.add(new OfFunction(script, new WasmCall(scripts.function(open.getFunction()), params)));
         } else if (script.getContext() == Script.Context.AGGS_MAP) {
             opened.add(
                     new OfMetric(new DocumentScript(scripts, script, params, salt), new MetricStates(scripts, script)));
         } else {
             opened.add(new OfScript(field, new DocumentScript(scripts, script, params, salt)));
         }
+        hasState |= !(opened.getLast() instanceof OfScript);
         checkMemory();
-        return opened.size() - 1;
     }
 
     private void keep(long bytes) {
-        Sandbox.expectHeap(bytes);
         paramsBytes += bytes;
         Sandbox.checkKept(paramsBytes);
     }
 
-    @Override
-    public void expectHeap(long bytes) {
-        Sandbox.expectHeap(bytes);
-    }
-
-    @Override
-    public boolean needsScores(int handle) {
-        return switch (opened.get(handle)) {
+    private static boolean needsScores(Opened script) {
+        return switch (script) {
             case OfScript one -> one.script.needsScores();
             case OfMetric metric -> metric.map.needsScores();
             case OfFunction _ -> false;
         };
     }
 
-    @Override
-    public void numbers(int handle, DocumentBlock block, double[] results) {
+    private ByteString numbers(int handle, DocumentBlock block) {
+        numbers = numbers.length < block.size() ? new double[block.size()] : numbers;
+        numbers(handle, block, numbers);
+        return ResultValues.ofNumbers(numbers, block.size());
+    }
+
+    private void numbers(int handle, DocumentBlock block, double[] results) {
         if (opened.get(handle) instanceof OfFunction function) {
             function.call.evaluate(block, results);
             checkMemory();
         } else {
             DocumentScript script = ((OfScript) opened.get(handle)).script;
-            if (!script.tryFormula(block, results)) {
-                script.forEach(block, i -> results[i] = ResultValues.number(script.run()));
-            }
+            script.forEach(block, i -> results[i] = ResultValues.number(script.run()));
         }
     }
 
-    @Override
-    public ByteString values(int handle, DocumentBlock block) {
+    /** The values of a score script without a name are the texts that it passes to {@code explanation.set}. */
+    private ByteString values(int handle, DocumentBlock block) {
         return switch (opened.get(handle)) {
             case OfScript(ScriptField field, DocumentScript script)
             when field.getScript().getContext() == Script.Context.SCORE
@@ -116,13 +148,6 @@ public final class ShardScripts implements ScriptHost {
                 yield texts.build();
             }
             case OfScript(ScriptField field, DocumentScript script) -> {
-                if (field.getScript().getContext() == Script.Context.AGGS
-                        && field.getScript().getValueType() == ValueFormat.Kind.DOUBLE) {
-                    numbers = numbers.length < block.size() ? new double[block.size()] : numbers;
-                    if (script.tryFormula(block, numbers)) {
-                        yield ResultValues.ofDoubles(numbers, block.size());
-                    }
-                }
                 ResultValues values = new ResultValues(field.getScript(), block.size());
                 if (field.getIgnoreFailure()) {
                     script.forEach(block, _ -> values.add(runOrSkip(script)));
@@ -164,11 +189,6 @@ public final class ShardScripts implements ScriptHost {
             Sandbox.checkDeadline();
             return List.of();
         }
-    }
-
-    @Override
-    public ByteString combine(int handle, int bucket) {
-        return ((OfMetric) opened.get(handle)).states.combine(bucket);
     }
 
     private void checkMemory() {

@@ -6,7 +6,6 @@ import com.dylibso.chicory.compiler.internal.Compiler;
 import com.dylibso.chicory.runtime.ByteArrayMemory;
 import com.dylibso.chicory.runtime.Instance;
 import com.dylibso.chicory.runtime.Machine;
-import com.dylibso.chicory.runtime.Memory;
 import com.dylibso.chicory.wasm.Parser;
 import com.dylibso.chicory.wasm.WasmModule;
 import com.dylibso.chicory.wasm.types.Export;
@@ -157,7 +156,6 @@ public final class WasmFunction {
 
     /** Runs the start function of the module, so it may fail with SCRIPT. */
     public Instance instantiate() {
-        Sandbox.expectHeap((long) MAX_PAGES * Memory.PAGE_SIZE);
         return run(() -> Instance.builder(module)
                 .withMachineFactory(machines)
                 .withMemoryLimits(new MemoryLimits(pages(), MAX_PAGES))

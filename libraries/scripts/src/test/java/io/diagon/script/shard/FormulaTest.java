@@ -3,17 +3,17 @@ package io.diagon.script.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.diagon.block.BlockColumn;
 import io.diagon.block.DocumentBlock;
 import io.diagon.cluster.ClusterState;
 import io.diagon.protocol.common.ValueFormat.Kind;
 import io.diagon.protocol.script.Script;
+import io.diagon.protocol.worker.ScriptCall;
+import io.diagon.protocol.worker.ScriptColumn;
 import io.diagon.script.Scripts;
-import java.lang.foreign.Arena;
-import java.lang.foreign.ValueLayout;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Random;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -21,62 +21,49 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class FormulaTest {
     private static final Scripts SCRIPTS = new Scripts(_ -> ClusterState.UNKNOWN);
-    static final DocumentBlock BLOCK = new ThreeDocuments();
+    static final DocumentBlock BLOCK = new DocumentBlock(
+            ScriptCall.Block.newBuilder()
+                    .setDocuments(3)
+                    .setScores(encode(Long.BYTES, 0, Double.doubleToLongBits(0.25), Double.doubleToLongBits(0.5)))
+                    .build(),
+            FormulaTest::column);
 
     private final Random random = new Random(1);
 
-    private static final class ThreeDocuments implements DocumentBlock {
-        @Override
-        public int size() {
-            return 3;
+    private static ByteString encode(int bytesOfEach, long... numbers) {
+        ByteBuffer bytes = ByteBuffer.allocate(bytesOfEach * numbers.length).order(ByteOrder.nativeOrder());
+        for (long number : numbers) {
+            var _ = bytesOfEach == Long.BYTES ? bytes.putLong(number) : bytes.putInt((int) number);
         }
+        return ByteString.copyFrom(bytes.flip());
+    }
 
-        @Override
-        public double score(int document) {
-            return document / 4.0;
+    private static ScriptColumn column(String field, int from) {
+        ScriptColumn.Builder column = ScriptColumn.newBuilder().setName(field).setDocuments(3);
+        if (field.startsWith(DocumentBlock.TYPE) || DocumentBlock.isFetched(field)) {
+            String text = field.equals("_source") ? "" : field.endsWith("vector") ? "float[]" : "double";
+            return column.setKind(Kind.STRING)
+                    .setValues(encode(Long.BYTES, text.length()))
+                    .setTexts(ByteString.copyFromUtf8(text))
+                    .build();
         }
-
-        @Override
-        public int bucket(int document) {
-            return 0;
+        if (field.matches("many|sparse|vector")) {
+            column.setOffsets(encode(Integer.BYTES, 0, 2, field.equals("sparse") ? 2 : 3, 4));
         }
-
-        @Override
-        public @Nullable BlockColumn column(String field) {
-            Kind kind =
-                    switch (field) {
-                        case "price", "vector" -> Kind.DOUBLE;
-                        case "at" -> Kind.GEO_POINT;
-                        case "day" -> Kind.DATE;
-                        default -> Kind.LONG;
-                    };
-            try (Arena arena = Arena.ofConfined()) {
-                long[] bits = kind == Kind.DATE
-                        ? new long[] {7, 3_600_000, -86_400_000}
-                        : new long[] {7, Double.doubleToLongBits(2.5), -3, 9};
-                long values = arena.allocateFrom(ValueLayout.JAVA_LONG, bits).address();
-                long offsets = arena.allocateFrom(ValueLayout.JAVA_INT, 0, 2, field.equals("sparse") ? 2 : 3, 4)
-                        .address();
-                return field.equals("none")
-                        ? null
-                        : new BlockColumn(kind, field.matches("many|sparse|vector") ? offsets : 0, values, 3, _ -> {});
-            }
-        }
-
-        @Override
-        public String type(String field) {
-            return field.equals("vector") ? "float[]" : "double";
-        }
-
-        @Override
-        public byte @Nullable [] stored(String field, int document) {
-            return null;
-        }
-
-        @Override
-        public ByteString source(int document) {
-            return ByteString.EMPTY;
-        }
+        long[] bits = field.equals("day")
+                ? new long[] {7, 3_600_000, -86_400_000}
+                : new long[] {7, Double.doubleToLongBits(2.5), -3, 9};
+        return column.setValues(encode(
+                        Long.BYTES, Arrays.copyOf(bits, column.getOffsets().isEmpty() ? 3 : 4)))
+                .setKind(
+                        switch (field) {
+                            case "price", "vector" -> Kind.DOUBLE;
+                            case "at" -> Kind.GEO_POINT;
+                            case "day" -> Kind.DATE;
+                            case "none" -> Kind.KIND_UNSPECIFIED;
+                            default -> Kind.LONG;
+                        })
+                .build();
     }
 
     /** Returns whether the script runs as a formula, and then checks the results. */

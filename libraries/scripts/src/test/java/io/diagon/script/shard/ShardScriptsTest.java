@@ -7,10 +7,14 @@ import com.google.protobuf.ByteString;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.script.Script;
 import io.diagon.protocol.script.ScriptField;
+import io.diagon.protocol.worker.ScriptCall;
+import io.diagon.protocol.worker.ScriptColumn;
+import io.diagon.protocol.worker.ScriptReply;
 import io.diagon.script.Scripts;
 import io.diagon.script.runtime.DocumentLookup;
 import io.diagon.script.sandbox.Sandbox;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 class ShardScriptsTest {
@@ -34,7 +38,11 @@ class ShardScriptsTest {
                         .setSource("1")
                         .setParams(ByteString.copyFromUtf8(params)))
                 .build();
-        assertThat(scripts.open(field)).isZero();
-        assertThatThrownBy(() -> scripts.open(field)).hasMessageContaining("keep more than");
+        ScriptCall open = ScriptCall.newBuilder()
+                .setOpen(ScriptCall.Open.newBuilder().setField(field))
+                .build();
+        Supplier<ScriptReply> answer = () -> scripts.answer(open, (_, _) -> ScriptColumn.getDefaultInstance());
+        assertThat(answer.get().hasOpened()).isTrue();
+        assertThatThrownBy(answer::get).hasMessageContaining("keep more than");
     }
 }

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A request hurts only its sender, also where no limit expects it. Each test has a new sender, who begins in the shared
@@ -127,6 +128,24 @@ class PlantedFaultsTest {
             assertThat(sender.send("POST", "/" + name + "/_search", search).status())
                     .isIn(400, 429);
         }
+    }
+
+    /** The sandbox sees none of these. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "Collections.nCopies(100, 2000000000).stream().map(BitSet::new).toArray().length",
+                "def l = [1]; Collections.nCopies(60, l).forEach(l::addAll); 1",
+                "['1e999999999'].stream().map(BigDecimal::new).map(BigDecimal::toBigInteger).toArray().length",
+                "["
+            })
+    void inAScriptOfASearch(String source) {
+        sender.put("/" + name + "/_doc/1?refresh=true", "{}");
+        String search = "{\"script_fields\": {\"f\": {\"script\": \"%s\"}}}"
+                .formatted(source.equals("[") ? "[".repeat(16_000) + 1 + "]".repeat(16_000) : source);
+
+        assertThat(sender.send("POST", "/" + name + "/_search", search).status())
+                .isIn(400, 429);
     }
 
     @ParameterizedTest

@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
 
 /** A data node keeps its documents when its worker ends. */
 @Tag("full")
@@ -35,6 +36,25 @@ class TextWorkerTest {
 
     private int count(String query) {
         return rest.get("/books/_count?q=" + query).get("count").asInt();
+    }
+
+    @Test
+    void aSearchStartsAgainWhenItsScriptsLoseTheirWorker() {
+        rest.bulk("/books/_bulk?refresh=true", "{\"index\": {}}\n{\"n\": 1}\n".repeat(5000));
+        String sum = """
+    {"size": 0, "aggs": {"m": {"scripted_metric": {"init_script": "state.n = 0", "combine_script": "state.n",
+     "map_script": "for (int i = 0; i < %d; i++) { state.n += doc.n.value }", "reduce_script": "states[0]"}}}}""";
+        rest.search("books", sum.formatted(1));
+
+        CompletableFuture<JsonNode> search =
+                CompletableFuture.supplyAsync(() -> rest.search("books", sum.formatted(20_000)));
+        Poll.until(
+                "the script runs",
+                () -> rest.text("GET", "/_cat/thread_pool/search_script?h=active", "")
+                        .contains("1"));
+        workers().forEach(ProcessHandle::destroyForcibly);
+
+        assertThat(search.join().at("/aggregations/m/value").asLong()).isEqualTo(5000L * 20_000);
     }
 
     @Test
