@@ -20,10 +20,8 @@ record FrontBudget(FairShare movable, FairShare fixed, Supplier<ClusterState> st
     static final long DEFAULT_LIMIT =
             Math.max(2 * OF_REQUEST, Runtime.getRuntime().maxMemory() / 8);
 
-    /** The heap of objects for each byte of their encoding. */
-    private static final int HEAP_FACTOR = 32;
-    /** The statistics of a shard copy, with its row in a table. */
-    private static final int COPY_BYTES = 16 << 10;
+    /** The encoded statistics of a shard copy, with its row in a table. */
+    private static final int COPY_BYTES = 512;
 
     FrontBudget(long limit, Supplier<ClusterState> state) {
         this(new FairShare(() -> limit), new FairShare(() -> limit), state);
@@ -34,16 +32,17 @@ record FrontBudget(FairShare movable, FairShare fixed, Supplier<ClusterState> st
     }
 
     /** Administration may copy the whole state, ask each shard, and apply its whole request to each index. */
-    long costOfAdministration(long requestBytes) {
+    long bytesOfAdministration(long requestBytes) {
         ClusterState now = state.get();
         long encoded = now.snapshots().getSerializedSize()
                 + now.objects()
                         .all()
                         .mapToLong(object -> object.value().getSerializedSize())
                         .sum();
-        return HEAP_FACTOR * encoded
+        return encoded
                 + now.allIndices().stream()
-                        .mapToLong(index -> HEAP_FACTOR * (index.getSerializedSize() + requestBytes)
+                        .mapToLong(index -> index.getSerializedSize()
+                                + requestBytes
                                 + (long) COPY_BYTES
                                         * now.shards(index.getUuid()).size())
                         .sum();

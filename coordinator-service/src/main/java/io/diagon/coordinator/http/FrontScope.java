@@ -87,7 +87,7 @@ final class FrontScope extends RequestScope {
     }
 
     void spendOnAdministration(long requestBytes) {
-        spend(budget.costOfAdministration(requestBytes));
+        read(budget.bytesOfAdministration(requestBytes));
     }
 
     /** All bytes that this thread has allocated. It is constant on a virtual thread. */

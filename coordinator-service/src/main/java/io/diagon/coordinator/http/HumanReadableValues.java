@@ -2,7 +2,7 @@ package io.diagon.coordinator.http;
 
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.json.RawJson;
-import io.diagon.settings.HumanReadable;
+import io.diagon.text.HumanReadable;
 import java.util.concurrent.TimeUnit;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.SerializableString;

@@ -2,6 +2,7 @@ package io.diagon.coordinator.http;
 
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.access.Action;
+import io.diagon.dsl.json.Json;
 import io.diagon.index.Wildcards;
 import java.util.EnumSet;
 import java.util.List;
@@ -120,21 +121,12 @@ enum Placement {
         };
     }
 
-    /**
-     * Whether a body must leave the front although its size fits. A parser may repeat one part of a body for each of
-     * its objects and texts, and no single parser has to know that. A vector has few of those, and stays.
-     */
+    /** Whether a body must leave the front although its size fits. */
     boolean isIntricate(ByteString body) {
         long size = body.size();
-        if ((this != SMALL && this != ADMINISTRATION) || size * size <= FrontBudget.OF_REQUEST) {
-            return false;
-        }
-        long halves = 0;
-        for (ByteString.ByteIterator bytes = body.iterator(); bytes.hasNext(); ) {
-            byte next = bytes.nextByte();
-            halves += next == '"' || next == '{' || next == '}' ? 1 : 0;
-        }
-        return halves / 2 * size > FrontBudget.OF_REQUEST;
+        return (this == SMALL || this == ADMINISTRATION)
+                && size * size > FrontBudget.OF_REQUEST
+                && Json.repeatedBytes(body) > FrontBudget.OF_REQUEST;
     }
 
     /** Of a body of JSON in the front. */

@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.index.IndexOptions;
+import io.diagon.coordinator.core.index.IndexResolver;
+import io.diagon.coordinator.core.index.ResolvedIndex;
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.json.Json;
@@ -15,10 +18,19 @@ import io.diagon.index.Wildcards;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
 import io.diagon.memory.RequestScope;
+import io.diagon.protocol.cluster.AliasMetadata;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.mapping.FieldMapping;
+import io.diagon.protocol.mapping.FieldType;
+import io.diagon.protocol.mapping.IndexMapping;
+import io.diagon.settings.IndexSettings;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,6 +91,66 @@ class FrontScopeTest {
                 .isTrue();
         assertThat(moves(() -> Wildcards.matchesAny(Collections.nCopies(50_000, "logs-*x"), "logs-2026")))
                 .isFalse();
+    }
+
+    @Test
+    void readingALargeDefinitionAgainAndAgainMoves() {
+        String large = "x".repeat(20_000);
+        Map<String, String> settings = Map.of(IndexSettings.DEFAULT_SEARCH_PIPELINE.name(), large);
+        FieldMapping field = FieldMapping.newBuilder()
+                .setName("a")
+                .setType(FieldType.DATE)
+                .setFormat(large)
+                .build();
+        IndexMapping mapping = IndexMapping.newBuilder().addProperties(field).build();
+        ClusterState state = withLogs(IndexMapping.getDefaultInstance());
+        List<Runnable> reads = List.of(
+                () -> IndexSettings.DEFAULT_SEARCH_PIPELINE.in(settings),
+                () -> new FieldCatalog(() -> List.of(mapping)).type("a"),
+                () -> state.members("logs"));
+
+        assertThat(reads).noneMatch(this::moves);
+        for (Runnable read : reads) {
+            assertThat(moves(() -> Collections.nCopies(1000, read).forEach(Runnable::run)))
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void anIntricateFilterOfAnAliasMoves() {
+        ByteString filter = ByteString.copyFromUtf8("[" + "\"a\",".repeat(2000) + "1]");
+        IndexMetadata index = IndexMetadata.newBuilder()
+                .putAliases("a", AliasMetadata.newBuilder().setFilter(filter).build())
+                .build();
+        assertThat(moves(() -> new ResolvedIndex(index, Set.of("a")).aliasFilters()))
+                .isTrue();
+    }
+
+    @Test
+    void aSearchOfManyIndicesWithManyFieldsStays() {
+        IndexMapping.Builder mapping = IndexMapping.newBuilder();
+        IntStream.range(0, 1000)
+                .forEach(i -> mapping.addPropertiesBuilder().setName("f" + i).setType(FieldType.DATE));
+        ClusterState state = withLogs(mapping.build());
+        Runnable search = () -> {
+            var indices = IndexResolver.resolve(state, "logs*", new IndexOptions(true, true, true, false, false));
+            indices.forEach(ResolvedIndex::aliasFilters);
+            FieldCatalog fields = new FieldCatalog(() ->
+                    indices.stream().map(each -> each.index().getMapping()).toList());
+            IntStream.range(950, 1000).forEach(i -> fields.type("f" + i));
+        };
+        assertThat(moves(search)).isFalse();
+    }
+
+    private static ClusterState withLogs(IndexMapping mapping) {
+        return ClusterState.UNKNOWN.withIndices(IntStream.range(1000, 1300)
+                .mapToObj(i -> IndexMetadata.newBuilder()
+                        .setName("logs-" + i)
+                        .setUuid("uuid-" + i)
+                        .setMapping(mapping)
+                        .putAliases("logs", AliasMetadata.getDefaultInstance())
+                        .build())
+                .toList());
     }
 
     @Test

@@ -120,7 +120,7 @@ public final class FieldCatalog {
     /** Each caller visits all of them. */
     private Collection<IndexMapping> mappings() {
         Collection<IndexMapping> all = mappings.get();
-        all.forEach(mapping -> RequestScope.current().spend(1L + mapping.getPropertiesCount()));
+        RequestScope.current().spend(all.size());
         return all;
     }
 

@@ -6,6 +6,7 @@ import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import io.diagon.index.Wildcards;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.ClusterStateMessage;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.IndexRouting;
@@ -174,7 +175,10 @@ public record ClusterState(
         return names == null
                 ? List.of()
                 : names.stream()
-                        .map(member -> Objects.requireNonNull(indices().get(member)))
+                        .map(member -> {
+                            RequestScope.current().spend(4L * member.length());
+                            return Objects.requireNonNull(indices().get(member));
+                        })
                         .toList();
     }
 

@@ -3,6 +3,7 @@ package io.diagon.cluster;
 import com.google.common.collect.ImmutableSortedMap;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.IndexRouting;
 import java.util.List;
@@ -42,8 +43,10 @@ record VisibleIndices(Indices all, ImmutableSortedMap<String, IndexMetadata> byN
 
     @Override
     public Map<String, Set<String>> members() {
-        Map<String, Set<String>> visible =
-                Maps.transformValues(all.members(), names -> Sets.filter(names, byName::containsKey));
+        Map<String, Set<String>> visible = Maps.transformValues(all.members(), names -> {
+            RequestScope.current().read(names.size()); // also the hidden ones
+            return Sets.filter(names, byName::containsKey);
+        });
         return Maps.filterValues(visible, names -> !names.isEmpty());
     }
 

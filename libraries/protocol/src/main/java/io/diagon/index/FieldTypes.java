@@ -1,6 +1,7 @@
 package io.diagon.index;
 
 import com.google.protobuf.ByteString;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldMappingOrBuilder;
 import io.diagon.protocol.mapping.FieldType;
@@ -65,9 +66,11 @@ public final class FieldTypes {
 
     /** Whether one of the fields, or of the fields in them, has the type. */
     public static boolean occursIn(FieldType type, List<FieldMapping> fields) {
+        RequestScope.current().spend(fields.size());
         for (int i = 0; i < fields.size(); i++) { // without an iterator, because every write asks
             FieldMapping field = fields.get(i);
-            if (field.getType() == type || occursIn(type, field.getPropertiesList())) {
+            if (field.getType() == type
+                    || (field.getPropertiesCount() > 0 && occursIn(type, field.getPropertiesList()))) {
                 return true;
             }
         }
@@ -76,9 +79,12 @@ public final class FieldTypes {
 
     /** The field with this path. Does not find those for the ids of parents, whose names have a {@code #}. */
     public static @Nullable FieldMapping find(List<FieldMapping> fields, String path) {
+        RequestScope scope = RequestScope.current();
+        scope.spend(fields.size());
         for (FieldMapping field : fields) {
             String name = field.getName();
             if (path.equals(name)) {
+                scope.spend(isObject(field.getType()) ? 0 : field.getSerializedSize());
                 return field;
             }
             if (path.startsWith(name) && path.charAt(name.length()) == '.') {

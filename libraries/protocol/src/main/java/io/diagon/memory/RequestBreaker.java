@@ -2,7 +2,7 @@ package io.diagon.memory;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.settings.HumanReadable;
+import io.diagon.text.HumanReadable;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.LongSupplier;
 

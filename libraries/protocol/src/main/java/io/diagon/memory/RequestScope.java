@@ -11,6 +11,9 @@ public class RequestScope {
     /** See {@link #extendDeadline}. */
     protected static final Duration LONG_WAIT = Duration.ofDays(1);
 
+    /** The heap of objects for each byte of their encoding. */
+    private static final int HEAP_FACTOR = 32;
+
     private static final ScopedValue<RequestScope> CURRENT = ScopedValue.newInstance();
 
     protected RequestScope() {}
@@ -61,6 +64,14 @@ public class RequestScope {
      * @param steps allocated bytes or compared characters
      */
     public void spend(long steps) {}
+
+    /**
+     * Pays for a definition of this encoded size, as if the request parsed and kept it. The methods that return
+     * definitions call this each time, so their callers need not count, and may quote them in errors.
+     */
+    public final void read(long bytes) {
+        spend(HEAP_FACTOR * bytes);
+    }
 
     /** Precedes a change of documents, of a scroll or of the cluster. The request cannot start again afterwards. */
     public void beforeChange() {}

@@ -1,6 +1,7 @@
 package io.diagon.settings;
 
 import io.diagon.error.SearchException;
+import io.diagon.memory.RequestScope;
 import java.util.Map;
 
 /**
@@ -11,6 +12,8 @@ import java.util.Map;
  * @param dynamic whether the setting can be changed on an existing index or a running cluster
  */
 public record Setting<T>(String name, String defaultText, boolean dynamic, ValueType<T> type, T defaultValue) {
+    /** A shorter value costs no more than the part of the request that reads it. */
+    private static final int SHORT_LENGTH = 64;
 
     static <T> Setting<T> dynamic(String name, String defaultText, ValueType<T> type) {
         return new Setting<>(name, defaultText, true, type, type.parse(defaultText, name));
@@ -39,6 +42,9 @@ public record Setting<T>(String name, String defaultText, boolean dynamic, Value
     public T in(Map<String, String> settings) {
         String text = settings.get(name);
         if (text != null) {
+            if (text.length() > SHORT_LENGTH) {
+                RequestScope.current().read(text.length());
+            }
             try {
                 return parse(text);
             } catch (SearchException invalid) {

@@ -3,7 +3,7 @@ package io.diagon.coordinator.api.cat;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
-import io.diagon.settings.HumanReadable;
+import io.diagon.text.HumanReadable;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;

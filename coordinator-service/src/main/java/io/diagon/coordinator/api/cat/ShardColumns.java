@@ -10,7 +10,7 @@ import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.shard.FieldBytes;
 import io.diagon.protocol.shard.ShardStats;
-import io.diagon.settings.HumanReadable;
+import io.diagon.text.HumanReadable;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -27,7 +27,7 @@ import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.shard.JvmAndHost;
 import io.diagon.protocol.shard.NodeStats;
 import io.diagon.protocol.shard.ShardStats;
-import io.diagon.settings.HumanReadable;
+import io.diagon.text.HumanReadable;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

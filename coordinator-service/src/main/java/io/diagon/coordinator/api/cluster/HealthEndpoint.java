@@ -25,7 +25,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.PendingTask;
-import io.diagon.settings.HumanReadable;
+import io.diagon.text.HumanReadable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;

@@ -12,7 +12,7 @@ import io.diagon.protocol.shard.JvmAndHost;
 import io.diagon.protocol.shard.JvmAndHost.BufferPool;
 import io.diagon.protocol.shard.NodeStats;
 import io.diagon.protocol.shard.UncleanShutdown;
-import io.diagon.settings.HumanReadable;
+import io.diagon.text.HumanReadable;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

@@ -13,7 +13,7 @@ import io.diagon.protocol.shard.FieldBytes;
 import io.diagon.protocol.shard.QueryCacheStats;
 import io.diagon.protocol.shard.SearchGroupStats;
 import io.diagon.protocol.shard.ShardStats;
-import io.diagon.settings.HumanReadable;
+import io.diagon.text.HumanReadable;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;

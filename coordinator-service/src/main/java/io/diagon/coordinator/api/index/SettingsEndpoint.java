@@ -17,7 +17,7 @@ import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.json.Json;
 import io.diagon.protocol.cluster.IndexMetadata;
-import io.diagon.settings.HumanReadable;
+import io.diagon.text.HumanReadable;
 import java.util.List;
 import java.util.SortedMap;
 import org.springframework.stereotype.Component;

@@ -6,7 +6,7 @@ import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.protocol.lifecycle.PolicyRun;
 import io.diagon.protocol.snapshot.Snapshot;
-import io.diagon.settings.HumanReadable;
+import io.diagon.text.HumanReadable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;

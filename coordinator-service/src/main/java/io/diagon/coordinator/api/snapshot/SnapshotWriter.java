@@ -10,7 +10,7 @@ import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.snapshot.ShardSnapshot;
 import io.diagon.protocol.snapshot.Snapshot;
-import io.diagon.settings.HumanReadable;
+import io.diagon.text.HumanReadable;
 import java.util.List;
 import java.util.function.ToLongFunction;
 import java.util.stream.Stream;

@@ -6,6 +6,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.RemoteNames;
 import io.diagon.index.Wildcards;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.search.SearchContext;
@@ -132,11 +133,15 @@ public record Access(
         Map<String, IndexMetadata> permitted = view(state).indices();
         boolean isPermitted = state.indices().containsKey(name)
                 ? permitted.containsKey(name)
-                : user.privileges().permits(action, name)
-                        || permitted.values().stream().anyMatch(index -> index.containsAliases(name));
+                : user.privileges().permits(action, name) || isAliasIn(permitted, name);
         if (!isPermitted) {
             throw denied(name);
         }
+    }
+
+    private static boolean isAliasIn(Map<String, IndexMetadata> indices, String name) {
+        RequestScope.current().spend(4L * indices.size());
+        return indices.values().stream().anyMatch(index -> index.containsAliases(name));
     }
 
     /** A write may create its index with either of two permissions. */

@@ -1,6 +1,7 @@
 package io.diagon.coordinator.core.index;
 
 import com.google.protobuf.ByteString;
+import io.diagon.dsl.json.Json;
 import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.AliasMetadata;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -14,9 +15,6 @@ import java.util.Set;
  * @param names by which it is selected: its own, that of its data stream, or those of aliases; at least one
  */
 public record ResolvedIndex(IndexMetadata index, Set<String> names) {
-    /** The heap for a character of a list that is split into a set. */
-    private static final int CHARACTER_BYTES = 32;
-
     /** Only the aliases by which the expression selects the index, sorted. */
     public List<String> aliases() {
         return names.stream().filter(index::containsAliases).sorted().toList();
@@ -34,6 +32,7 @@ public record ResolvedIndex(IndexMetadata index, Set<String> names) {
         }
         List<ByteString> filters =
                 names.stream().map(name -> alias(name).getFilter()).distinct().toList();
+        filters.forEach(filter -> RequestScope.current().spend(Json.repeatedBytes(filter)));
         return filters.contains(ByteString.EMPTY) ? List.of() : filters;
     }
 
@@ -44,7 +43,7 @@ public record ResolvedIndex(IndexMetadata index, Set<String> names) {
         }
         List<String> lists =
                 names.stream().map(name -> alias(name).getSearchRouting()).toList();
-        lists.forEach(list -> RequestScope.current().spend((long) CHARACTER_BYTES * list.length()));
+        lists.forEach(list -> RequestScope.current().read(list.length()));
         return lists.contains("")
                 ? Set.of()
                 : new HashSet<>(List.of(String.join(",", lists).split(",", -1))); // Set.copyOf is slow on collisions

@@ -2,7 +2,6 @@ package io.diagon.coordinator.core.index;
 
 import io.diagon.dsl.json.Json;
 import io.diagon.error.SearchException;
-import io.diagon.memory.RequestScope;
 import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.settings.IndexSettingRules;
 import io.diagon.settings.IndexSettings;
@@ -72,7 +71,6 @@ public final class SettingsParser {
             if (path.length() > MAX_NAME_LENGTH) {
                 throw member.invalid("the name of a setting has more than [" + MAX_NAME_LENGTH + "] characters");
             }
-            RequestScope.current().spend(4L * path.length());
             if (member.isObject()) {
                 flatten(path + '.', member, flat);
             } else if (flat.put(path, member) != null) {

@@ -203,7 +203,7 @@ final class SearchRequestBuilder {
     }
 
     private static List<Query> filters(ResolvedIndex index, QueryContext context) {
-        List<Query> filters = new ArrayList<>(index.aliasFilters().size());
+        List<Query> filters = new ArrayList<>();
         for (ByteString filter : index.aliasFilters()) {
             filters.add(QueryParser.parse(Json.parse(filter), context));
         }

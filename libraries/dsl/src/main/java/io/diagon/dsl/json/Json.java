@@ -69,6 +69,19 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
         return new JsonReader(memory).read(body);
     }
 
+    /**
+     * What the parsers may make of a text: they may repeat one part of it for each of its objects and strings, and no
+     * single parser has to know that. A vector has few of those.
+     */
+    public static long repeatedBytes(ByteString json) {
+        long halves = 0;
+        for (ByteString.ByteIterator bytes = json.iterator(); bytes.hasNext(); ) {
+            byte next = bytes.nextByte();
+            halves += next == '"' || next == '{' || next == '}' ? 1 : 0;
+        }
+        return halves / 2 * json.size();
+    }
+
     /** For stored JSON that the front also reads outside of requests. A large tree fails with CIRCUIT_BREAKING. */
     public static Json parseDefinition(ByteString json) {
         return parse(json, MemoryAccount.ofDefinition());

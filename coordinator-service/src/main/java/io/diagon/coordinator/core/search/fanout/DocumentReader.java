@@ -22,6 +22,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
 import io.diagon.memory.RequestMemory;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.common.ShardId;
@@ -187,6 +188,7 @@ public final class DocumentReader {
                     () -> RequestFingerprint.ofAll(
                             routed.stream().map(RoutedItem::fingerprint).toList()));
             for (List<RoutedItem> ofShard : byShard.values()) {
+                RequestScope.current().spend(ofShard.getFirst().restriction.size()); // each shard gets a copy
                 PlannedShard shard = new PlannedShard(0, ofShard.getFirst().shard, List.of(), false, "", 0);
                 addMissing(locate(state, shard, false), ofShard);
             }

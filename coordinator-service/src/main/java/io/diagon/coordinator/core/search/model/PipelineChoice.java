@@ -69,7 +69,7 @@ public record PipelineChoice(
     private static String defaultOf(List<IndexMetadata> indices) {
         String common = IndexSettings.NO_PIPELINE;
         for (IndexMetadata index : indices) {
-            String own = index.getSettingsOrDefault(IndexSettings.DEFAULT_SEARCH_PIPELINE.name(), common);
+            String own = IndexSettings.DEFAULT_SEARCH_PIPELINE.in(index.getSettingsMap(), common);
             if (!common.equals(IndexSettings.NO_PIPELINE) && !common.equals(own)) {
                 return IndexSettings.NO_PIPELINE;
             }

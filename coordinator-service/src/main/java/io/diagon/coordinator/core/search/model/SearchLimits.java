@@ -4,10 +4,10 @@ import static io.diagon.error.SearchException.invalid;
 
 import io.diagon.dsl.RequestParts;
 import io.diagon.error.SearchException;
+import io.diagon.index.FieldTypes;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.DerivedFields;
-import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.search.FetchSpec;
 import io.diagon.protocol.search.InnerHits;
@@ -16,7 +16,6 @@ import io.diagon.protocol.search.SearchBody;
 import io.diagon.settings.ClusterSettings;
 import io.diagon.settings.IndexSettings;
 import io.diagon.settings.Setting;
-import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -162,15 +161,6 @@ public final class SearchLimits {
 
     private boolean mayNestTooDeeply(IndexMetadata index) {
         return body.getSerializedSize() / MIN_NESTED_BYTES > IndexSettings.MAX_NESTED_DEPTH.in(index.getSettingsMap())
-                && hasNested(index.getMapping().getPropertiesList());
-    }
-
-    private static boolean hasNested(List<FieldMapping> fields) {
-        for (FieldMapping field : fields) {
-            if (field.getType() == FieldType.NESTED || hasNested(field.getPropertiesList())) {
-                return true;
-            }
-        }
-        return false;
+                && FieldTypes.occursIn(FieldType.NESTED, index.getMapping().getPropertiesList());
     }
 }

@@ -1,4 +1,4 @@
-package io.diagon.settings;
+package io.diagon.text;
 
 import io.diagon.error.SearchException;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.diagon.settings;
+package io.diagon.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,0 +1,5 @@
+/** Formats values for people. */
+@NullMarked
+package io.diagon.text;
+
+import org.jspecify.annotations.NullMarked;
