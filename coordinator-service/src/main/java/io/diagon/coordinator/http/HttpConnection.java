@@ -4,6 +4,7 @@ import static io.diagon.error.SearchException.invalid;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.FairShare;
 import io.diagon.memory.RequestMemory;
 import io.diagon.worker.CancelReason;
 import io.netty.buffer.ByteBuf;
@@ -12,6 +13,7 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
+import io.netty.channel.MaxMessagesRecvByteBufAllocator;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpObject;
@@ -78,9 +80,14 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
     /** The heap of the head of the last request. */
     private volatile long headHeap;
 
+    /** Of the last request. All clients without a login count as one. */
+    private volatile String user = FairShare.NO_USER;
+
     private boolean hasLoggedIn;
     private boolean isForManagement;
     private boolean isDrainingQueue;
+    /** Without a login, a connection gets one response for each pass of the event loop. */
+    private boolean awaitsNextPass;
     /**
      * Whether the last response is sent but the client still sends its body. If the connection were closed now, the
      * client would not read the response.
@@ -95,6 +102,11 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
     @Override
     public void handlerAdded(ChannelHandlerContext ctx) {
         context = ctx;
+        // Netty would decode up to 16 reads of one connection before it turns to the next.
+        ctx.channel()
+                .config()
+                .<MaxMessagesRecvByteBufAllocator>getRecvByteBufAllocator()
+                .maxMessagesPerRead(1);
         headBytes = connections.heads().count(ctx.channel());
         connections.opened(this);
         ctx.channel().closeFuture().addListener(_ -> connections.closed(this));
@@ -129,6 +141,7 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
             receive((HttpObject) message);
         } else {
             queued.add(message);
+            headBytes().countQueued(message, 1);
             context().channel().config().setAutoRead(false);
         }
     }
@@ -139,7 +152,9 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
         return loggingIn == null
                 && (current != null
                         ? !current.waitsForWorker()
-                        : !isProcessing && context().channel().isWritable());
+                        : !isProcessing
+                                && !awaitsNextPass
+                                && context().channel().isWritable());
     }
 
     @Override
@@ -209,6 +224,7 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
         }
         boolean isOfUser = login.refusal() == null && !login.isGuest();
         hasLoggedIn |= isOfUser;
+        user = isOfUser ? login.user() : FairShare.NO_USER;
         int wireBytes = RequestHeads.wireBytes(request);
         headHeap = wireBytes + (long) HEADER_BYTES * request.headers().size();
 
@@ -341,7 +357,7 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
         long bytes =
                 headHeap + (part instanceof HttpContent body ? body.content().capacity() : 0);
         ChannelFuture sent = context().writeAndFlush(part);
-        connections.unsent().add(sent, bytes);
+        connections.unsent().add(sent, user, bytes);
         return sent;
     }
 
@@ -358,6 +374,10 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
         processed = null;
         scope = null;
         if (keepAlive && !connections.stopping()) {
+            if (!isCounted) {
+                awaitsNextPass = true;
+                var _ = context().executor().schedule(this::onNextPass, 0, TimeUnit.NANOSECONDS);
+            }
             drainQueue();
         } else if (incoming == null || headHeap > LARGE_HEAD_BYTES) {
             isClosing = incoming != null;
@@ -369,12 +389,18 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
         }
     }
 
+    private void onNextPass() {
+        awaitsNextPass = false;
+        drainQueue();
+    }
+
     private void drainQueue() {
         if (isDrainingQueue) {
             return; // a response was sent at once, from within the loop below, which goes on
         }
         isDrainingQueue = true;
         while (!queued.isEmpty() && mayReceive()) {
+            headBytes().countQueued(queued.element(), -1);
             receive((HttpObject) queued.remove());
         }
         isDrainingQueue = false;

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.http;
 
+import io.diagon.memory.FairShare;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
@@ -42,7 +43,7 @@ class MetricsPortConfiguration {
             @Override
             public void write(ChannelHandlerContext ctx, Object message, ChannelPromise promise) {
                 long bytes = message instanceof ByteBuf part ? part.readableBytes() : 0;
-                unsent.add(ctx.write(message, promise.unvoid()), bytes);
+                unsent.add(ctx.write(message, promise.unvoid()), FairShare.NO_USER, bytes);
             }
         };
     }

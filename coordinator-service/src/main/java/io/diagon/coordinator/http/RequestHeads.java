@@ -61,6 +61,8 @@ final class RequestHeads {
 
         private boolean hasAdmitted;
         private long peak;
+        /** The part of {@link #bytes} that has left the decoder, and waits for earlier requests. */
+        private long queued;
 
         /**
          * The part of the total. It follows {@link #bytes} after each read, so a request that logs in at once does not
@@ -99,7 +101,12 @@ final class RequestHeads {
             }
         }
 
-        /** The most bytes that have counted at a time. Unlike a decoded head, they include spaces and trailers. */
+        /** @param count 1 if the message joins the queue of its connection, -1 if it leaves */
+        void countQueued(Object message, int count) {
+            queued += message instanceof HttpRequest head ? (long) count * wireBytes(head) : 0;
+        }
+
+        /** The most bytes that the decoder has had. Unlike a decoded head, they include spaces and trailers. */
         long peak() {
             return peak;
         }
@@ -109,7 +116,7 @@ final class RequestHeads {
                 bytes = 0;
             }
             hasAdmitted = false;
-            peak = Math.max(peak, bytes);
+            peak = Math.max(peak, bytes - queued);
 
             report(bytes);
         }

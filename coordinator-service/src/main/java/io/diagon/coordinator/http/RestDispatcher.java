@@ -57,6 +57,7 @@ final class RestDispatcher {
     private final Tracing tracing;
     private final @Nullable WorkerRequests worker;
     private final ConsoleFiles console = new ConsoleFiles();
+    private final UserTurns turns = new UserTurns();
 
     /** @param worker null: this process does all the work */
     RestDispatcher(
@@ -86,7 +87,7 @@ final class RestDispatcher {
             HttpResponseStream out,
             RequestScope scope,
             @Nullable EventLoop loop) {
-        new Exchange(request, login, body, out, scope, loop).start(rejection);
+        new Exchange(request, login, body, out, scope, loop).startInTurn(rejection);
     }
 
     /** One request and its response. */
@@ -111,6 +112,8 @@ final class RestDispatcher {
         private @Nullable Runnable move;
         /** Whether the request changes nothing, and the length of its response is still unknown. */
         private boolean mayMoveForResponse;
+        /** Only a request in the share of a user may wait. Nothing would limit the others after a disconnect. */
+        private boolean takesTurns;
 
         Exchange(
                 HttpRequest request,
@@ -130,13 +133,34 @@ final class RestDispatcher {
             this.opaqueId = request.headers().get(Tracing.OPAQUE_ID);
         }
 
-        void start(@Nullable Exception rejection) {
+        void startInTurn(@Nullable Exception rejection) {
+            takesTurns = rejection == null && login.refusal() == null && !login.isGuest();
+            inTurn(() -> start(rejection));
+        }
+
+        private void inTurn(Runnable step) {
+            if (takesTurns && loop != null) {
+                turns.run(loop, login.user(), step);
+            } else {
+                step.run();
+            }
+        }
+
+        private void onOtherThread(Runnable step) {
+            if (takesTurns) {
+                turns.start(login.user(), step);
+            } else {
+                Thread.startVirtualThread(step);
+            }
+        }
+
+        private void start(@Nullable Exception rejection) {
             metrics.requestStarted();
             if (opaqueId != null) {
                 out.header(Tracing.OPAQUE_ID, opaqueId);
             }
             if (rejection == null && ConsoleFiles.serves(request)) {
-                Thread.startVirtualThread(this::serveConsole);
+                onOtherThread(this::serveConsole);
                 return;
             }
             boolean isAllowedOrigin = cors.admit(request, out);
@@ -193,7 +217,7 @@ final class RestDispatcher {
                         || (route.isNonBlocking() && !decoder.isNeeded() && EventLoops.isShortWork(body.size()))) {
                     handle(route, decoder, target);
                 } else {
-                    Thread.startVirtualThread(() -> handle(route, decoder, target));
+                    onOtherThread(() -> handle(route, decoder, target));
                 }
             } catch (RuntimeException | Error failure) {
                 respond(onFailure(failure));
@@ -210,7 +234,7 @@ final class RestDispatcher {
                     throw RequestBodies.tooLong(route.placement().maxBytes());
                 }
                 if (decoder.isNeeded()) {
-                    Thread.startVirtualThread(() -> handleDecoded(() -> to.decode(forwarded), route, target));
+                    onOtherThread(() -> handleDecoded(() -> to.decode(forwarded), route, target));
                 }
                 return decoder.isNeeded();
             }
@@ -289,7 +313,7 @@ final class RestDispatcher {
                 try {
                     Attempt<RestResponse> attempt = Attempt.of(() -> call(route, decoder, target));
                     if (attempt.needs(Attempt.Threads.WORKERS) && EventLoops.isCurrentThread()) {
-                        Thread.startVirtualThread(() -> handle(route, decoder, target));
+                        onOtherThread(() -> handle(route, decoder, target));
                         return;
                     }
                     response = attempt.get();
@@ -325,7 +349,7 @@ final class RestDispatcher {
                     : timers.schedule(
                             () -> {
                                 if (woken.compareAndSet(false, true)) {
-                                    Thread.startVirtualThread(() -> advance(pending));
+                                    onOtherThread(() -> advance(pending));
                                 }
                             },
                             wakeAt - System.nanoTime(),
@@ -337,7 +361,7 @@ final class RestDispatcher {
                 if (timer != null) {
                     timer.cancel(false);
                 }
-                inContext(() -> advanceIfReady(pending));
+                inTurn(() -> inContext(() -> advanceIfReady(pending)));
             });
         }
 
@@ -346,7 +370,7 @@ final class RestDispatcher {
                 if (pending.isReady()) {
                     advance(pending);
                 } else {
-                    Thread.startVirtualThread(() -> advance(pending));
+                    onOtherThread(() -> advance(pending));
                 }
             } catch (RuntimeException failure) {
                 respond(onFailure(failure));
@@ -452,7 +476,7 @@ final class RestDispatcher {
                 write(response);
             } catch (Attempt.Abandoned tooLong) {
                 out.reset();
-                Thread.startVirtualThread(() -> inContext(() -> respond(response, true)));
+                onOtherThread(() -> inContext(() -> respond(response, true)));
                 return;
             } catch (IOException | RuntimeException | Error thrown) {
                 Throwable failure = scope.explain(thrown);

@@ -354,11 +354,12 @@ class HttpConnectionTest {
     }
 
     @Test
-    void closesTheConnectionWhoseResponseHasWaitedLongest() {
+    void theUserWithMostUnsentBytesLosesTheConnectionThatHasWaitedLongest() {
         List<EmbeddedChannel> channels =
-                Stream.generate(EmbeddedChannel::new).limit(3).toList();
-        channels.forEach(channel -> connections.unsent().add(channel.newPromise(), MEMORY_BYTES / 2));
-        assertThat(channels).extracting(Channel::isOpen).containsExactly(false, true, true);
+                Stream.generate(EmbeddedChannel::new).limit(4).toList();
+        connections.unsent().add(channels.getFirst().newPromise(), "slow", MEMORY_BYTES / 3);
+        channels.subList(1, 4).forEach(channel -> connections.unsent().add(channel.newPromise(), "", MEMORY_BYTES / 3));
+        assertThat(channels).extracting(Channel::isOpen).containsExactly(true, false, true, true);
     }
 
     @Test

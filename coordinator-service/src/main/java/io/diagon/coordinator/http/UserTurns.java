@@ -1,0 +1,130 @@
+package io.diagon.coordinator.http;
+
+import io.netty.channel.EventLoop;
+import java.util.ArrayDeque;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Queue;
+import java.util.SequencedMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Lets users take turns with the steps of their requests. Nothing preempts an event loop or a virtual thread, and both
+ * take their work in the order of its arrival. So a user with hundreds of connections would delay each step of another
+ * one, also of a TLS handshake, by hundreds of steps. Thread-safe.
+ */
+final class UserTurns {
+    /** After so much work, an event loop looks at its sockets again. Calls within this time share their writes. */
+    private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
+
+    private final Map<EventLoop, OfLoop> loops = new ConcurrentHashMap<>();
+    /** Guarded by this. While it has steps, exactly one new thread waits for a carrier. */
+    private final Steps blocking = new Steps();
+
+    /** Runs a step that does not block: at once, unless the caller is the event loop and that is busy. */
+    void run(EventLoop loop, String user, Runnable step) {
+        if (loop.inEventLoop()) {
+            loops.computeIfAbsent(loop, OfLoop::new).run(user, step);
+        } else {
+            step.run();
+        }
+    }
+
+    /** Runs a step on a virtual thread of its own. */
+    void start(String user, Runnable step) {
+        if (addBlocking(user, step)) {
+            Thread.startVirtualThread(this::runBlocking);
+        }
+    }
+
+    private synchronized boolean addBlocking(String user, Runnable step) {
+        boolean isFirst = blocking.isEmpty();
+        blocking.add(user, step);
+        return isFirst;
+    }
+
+    private void runBlocking() {
+        Runnable step;
+        boolean hasMore;
+        synchronized (this) {
+            step = blocking.remove();
+            hasMore = !blocking.isEmpty();
+        }
+        if (hasMore) {
+            Thread.startVirtualThread(this::runBlocking);
+        }
+        step.run();
+    }
+
+    /** Used only by its event loop. */
+    private static final class OfLoop {
+        private final EventLoop loop;
+        private final Steps waiting = new Steps();
+        private long usedNanos;
+        private boolean isScheduled;
+
+        OfLoop(EventLoop loop) {
+            this.loop = loop;
+        }
+
+        void run(String user, Runnable step) {
+            if (!isScheduled && usedNanos < SLICE_NANOS) {
+                measure(step);
+            } else {
+                waiting.add(user, step);
+                if (!isScheduled) {
+                    schedule();
+                }
+            }
+        }
+
+        private void measure(Runnable step) {
+            long start = System.nanoTime();
+            step.run();
+            usedNanos += System.nanoTime() - start;
+        }
+
+        /** Unlike a task of {@code execute}, a scheduled one runs only after the next look at the sockets. */
+        private void schedule() {
+            isScheduled = true;
+            var _ = loop.schedule(this::runSlice, 0, TimeUnit.NANOSECONDS);
+        }
+
+        private void runSlice() {
+            usedNanos = 0;
+            try {
+                while (!waiting.isEmpty() && usedNanos < SLICE_NANOS) {
+                    measure(waiting.remove());
+                }
+            } finally {
+                isScheduled = false;
+                if (!waiting.isEmpty()) {
+                    schedule();
+                }
+            }
+        }
+    }
+
+    /** Returns one step of each user in turn. */
+    private static final class Steps {
+        private final SequencedMap<String, Queue<Runnable>> byUser = new LinkedHashMap<>();
+
+        boolean isEmpty() {
+            return byUser.isEmpty();
+        }
+
+        void add(String user, Runnable step) {
+            byUser.computeIfAbsent(user, _ -> new ArrayDeque<>()).add(step);
+        }
+
+        Runnable remove() {
+            Map.Entry<String, Queue<Runnable>> next = byUser.pollFirstEntry();
+            Runnable step = next.getValue().remove();
+            if (!next.getValue().isEmpty()) {
+                byUser.put(next.getKey(), next.getValue());
+            }
+            return step;
+        }
+    }
+}
