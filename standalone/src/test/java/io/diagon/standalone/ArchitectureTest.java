@@ -55,12 +55,17 @@ class ArchitectureTest {
             "reindex", Set.of("search", "tasks"),
             "tasks", Set.of("cluster"));
 
-    /** The libraries that any code of a coordinator's front may use. */
+    /** The packages that run only in a worker. */
+    private static final String[] OF_WORKERS = """
+        io.diagon.sql.. io.diagon.coordinator.api.sql io.diagon.ingest.processors io.diagon.analysis.lucene..
+        io.diagon.analysis.worker..""".split("\\s");
+
+    /** The libraries that any code of a master, a data node or a coordinator's front may use. */
     private static final String[] FOUNDATION = """
         java.. javax.. com.sun.management.. io.diagon.. com.google.common.. com.google.protobuf.. io.grpc.. io.netty..
         org.springframework.. org.slf4j.. io.micrometer.. io.prometheus.. io.github.resilience4j..
         com.github.benmanes.. tools.jackson.core.. tools.jackson.databind..
-        org.pcollections.. reactor.netty..""".split("\\s");
+        org.pcollections.. reactor.netty.. org.apache.ratis.. io.kubernetes.. com.sun.jna..""".split("\\s");
 
     /** Without the generated messages. */
     private static final JavaClasses ALL = new ClassFileImporter()
@@ -165,36 +170,6 @@ class ArchitectureTest {
         assertIndependent(API, "io.diagon.coordinator.core.search.phase");
     }
 
-    /** The data node calls the worker's code itself only in {@code TextWorker}, and only if workers are turned off. */
-    @Test
-    void onlyTheWorkerOfADataNodeKnowsLucene() {
-        String lucene = "io.diagon.analysis.lucene..";
-        String worker = "io.diagon.analysis.worker..";
-        noClasses()
-                .that()
-                .resideInAnyPackage("io.diagon.datanode..", "io.diagon.engine", "io.diagon.analysis")
-                .should()
-                .dependOnClassesThat()
-                .resideInAnyPackage("org.apache.lucene..", "org.opensearch..", "com.ibm.icu..")
-                .check(ALL);
-        noClasses()
-                .that()
-                .resideOutsideOfPackages(lucene, worker)
-                .should()
-                .dependOnClassesThat()
-                .resideInAPackage(lucene)
-                .check(ALL);
-        noClasses()
-                .that()
-                .resideOutsideOfPackage(worker)
-                .and()
-                .doNotHaveSimpleName("TextWorker")
-                .should()
-                .accessClassesThat()
-                .haveSimpleName("TextService")
-                .check(ALL);
-    }
-
     @Test
     void aDataNodeRunsNoOtherScriptsThanFormulas() {
         noClasses()
@@ -213,16 +188,13 @@ class ArchitectureTest {
 
     /** A new library counts as open-ended. A method may use it after {@code requireWorker}. */
     @Test
-    void theFrontOfACoordinatorUsesNoOtherLibrariesThanTheListedOnes() throws IOException {
-        var ofWorker = resideInAnyPackage(
-                        "io.diagon.sql..", "io.diagon.coordinator.api.sql", "io.diagon.ingest.processors")
-                .or(nameMatching(".*[.]TemplateParser.*"));
-        var ofFront = resideInAnyPackage(
-                        "io.diagon.coordinator..", "io.diagon.dsl..", "io.diagon.date..", "io.diagon.ingest..")
-                .and(not(ofWorker));
+    void codeOutsideOfTheWorkersUsesNoOtherLibrariesThanTheListedOnes() throws IOException {
+        var ofWorker = resideInAnyPackage(OF_WORKERS).or(nameMatching(".*[.]TemplateParser.*"));
+        // Scripts have a sandbox, and the engine in memory is only for development.
+        var ofNodes = not(ofWorker.or(resideInAnyPackage("io.diagon.script..", "io.diagon.engine.memory")));
         var openEnded = ofWorker.or(not(resideInAnyPackage(FOUNDATION)));
         Set<String> uses = new TreeSet<>();
-        for (JavaClass type : ALL.that(ofFront)) {
+        for (JavaClass type : ALL.that(ofNodes)) {
             for (JavaAccess<?> access : type.getAccessesFromSelf()) {
                 JavaClass target = access.getTargetOwner().getBaseComponentType();
                 if (openEnded.test(target) && !requiresWorker(access.getOrigin())) {
@@ -233,8 +205,8 @@ class ArchitectureTest {
                 }
             }
         }
-        Set<String> listed = new TreeSet<>(
-                Resources.readLines(Resources.getResource("front-libraries.txt"), StandardCharsets.UTF_8));
+        Set<String> listed =
+                new TreeSet<>(Resources.readLines(Resources.getResource("node-libraries.txt"), StandardCharsets.UTF_8));
         listed.removeIf(line -> line.startsWith("#"));
         assertThat(Sets.symmetricDifference(uses, listed))
                 .as("new or former uses")
@@ -248,6 +220,7 @@ class ArchitectureTest {
         "sql.export.Export, <init>",
         "ingest.pipeline.PipelineParser, parse",
         "script.ScriptThreads, call",
+        "coordinator.core.admin.AnalyzeClient, analyze",
         "coordinator.http.BodyDecoder, convert"
     })
     void anEntranceToOpenEndedWorkRequiresTheWorker(String type, String method) {
