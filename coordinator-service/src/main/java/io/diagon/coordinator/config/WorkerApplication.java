@@ -6,6 +6,7 @@ import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.worker.FrontClient;
 import io.diagon.coordinator.core.worker.NodeMeters;
 import io.diagon.coordinator.core.worker.NodeProcesses;
+import io.diagon.ingest.IngestPipelines;
 import io.diagon.kubernetes.DynamicConfiguration;
 import io.diagon.kubernetes.DynamicSettings;
 import io.diagon.membership.DnsCache;
@@ -85,6 +86,7 @@ public class WorkerApplication {
                     context.getBeanFactory().registerSingleton("front", front);
                 })
                 .run();
+        worker.onLowMemory(beans.getBean(IngestPipelines.class)::evict);
         worker.serve(beans.getBean(Worker.Handler.class));
     }
 

@@ -12,9 +12,7 @@ import io.diagon.ingest.pipeline.ProcessorFailure;
 import io.diagon.ingest.processors.ProcessorFiles;
 import io.diagon.ingest.processors.Processors;
 import io.diagon.ingest.processors.TextEmbedder;
-import io.diagon.memory.CpuScheduler;
 import io.diagon.memory.MemoryAccount;
-import io.diagon.memory.RequestScope;
 import io.diagon.memory.ThreadPoolStats;
 import io.diagon.protocol.cluster.StoredCode;
 import io.diagon.script.ScriptThreads;
@@ -32,11 +30,8 @@ import org.jspecify.annotations.Nullable;
 
 /** The ingest pipelines of the cluster state. Each is parsed when a document first needs it. Thread-safe. */
 public final class IngestPipelines implements AutoCloseable {
-    /**
-     * For all documents of a request. Otherwise, a few requests whose documents each take long would block the
-     * pipelines of all others.
-     */
-    public static final Duration MAX_TIME = Duration.ofMinutes(5);
+    /** For the scripts of a request. The deadline of a worker is usually earlier. */
+    private static final Duration MAX_TIME = Duration.ofHours(1);
 
     private record Parsed(StoredCode definition, Pipeline pipeline) {}
 
@@ -86,7 +81,6 @@ public final class IngestPipelines implements AutoCloseable {
         if (pipeline == null || pipeline.steps().isEmpty()) {
             return true;
         }
-        while (!RequestScope.current().isCancelled() && !CpuScheduler.awaitTurn()) {}
         IngestDocument document = IngestDocument.of(fields);
         long start = System.nanoTime();
         boolean hasFailed = true;
@@ -112,7 +106,9 @@ public final class IngestPipelines implements AutoCloseable {
         }
         Parsed known = parsed.get(id);
         if (known == null || known.definition != definition) {
-            known = parsed.compute(id, (key, old) -> parse(definition, old));
+            Parsed next = parse(definition, known); // may take long, so it holds no lock
+            known = parsed.merge(
+                    id, next, (other, _) -> other.definition.equals(definition) ? parse(definition, other) : next);
         }
         return known.pipeline;
     }
@@ -124,11 +120,7 @@ public final class IngestPipelines implements AutoCloseable {
         }
         OperationStats stats = old == null ? new OperationStats() : old.pipeline.stats();
         return new Parsed(
-                definition,
-                parser.parse(
-                        definition.getId(),
-                        JsonMaps.readObject(definition.getDefinition(), MemoryAccount.ofDefinition()),
-                        stats));
+                definition, parser.parse(definition.getId(), JsonMaps.readObject(definition.getDefinition()), stats));
     }
 
     /** @throws SearchException ILLEGAL_ARGUMENT if there is no such pipeline */
@@ -148,6 +140,11 @@ public final class IngestPipelines implements AutoCloseable {
                 .filter(one -> one != null)
                 .map(Parsed::pipeline)
                 .toList();
+    }
+
+    /** Frees the heap of the parsed pipelines, which outlive their requests. Their statistics start at zero. */
+    public void evict() {
+        parsed.clear();
     }
 
     /** The types of processors. */

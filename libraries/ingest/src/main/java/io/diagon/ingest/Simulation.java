@@ -10,7 +10,6 @@ import io.diagon.ingest.pipeline.Pipeline;
 import io.diagon.ingest.pipeline.ProcessorFailure;
 import io.diagon.ingest.pipeline.ProcessorOptions;
 import io.diagon.ingest.pipeline.ProcessorTrace;
-import io.diagon.memory.RequestMemory;
 import io.diagon.script.runtime.JsonMaps;
 import java.util.ArrayList;
 import java.util.List;
@@ -95,15 +94,11 @@ public record Simulation(Pipeline pipeline, List<IngestDocument> documents) {
         throw invalid("Failed to parse parameter [" + name + "], only int or long is accepted");
     }
 
-    /**
-     * The results are in the order of the documents.
-     *
-     * @param memory accounts for the documents that a verbose simulation keeps
-     */
-    public List<Result> run(boolean isVerbose, RequestMemory memory) {
+    /** The results are in the order of the documents. */
+    public List<Result> run(boolean isVerbose) {
         List<Result> results = new ArrayList<>(documents.size());
         for (IngestDocument document : documents) {
-            ProcessorTrace trace = isVerbose ? new ProcessorTrace(memory) : null;
+            ProcessorTrace trace = isVerbose ? new ProcessorTrace() : null;
             SearchException error = null;
             try {
                 pipeline.run(document, trace);

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.diagon.error.SearchException;
+import io.diagon.ingest.pipeline.Pipeline;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -39,6 +40,18 @@ class PipelineTest {
         assertThat(runner.run("{'pipeline': {'name': 'cycle'}}", "{}")).isEqualTo("Cycle detected for pipeline: cycle");
         assertThat(runner.run("{'pipeline': {'name': 'x'}}", "{}"))
                 .isEqualTo("Pipeline processor configured for non-existent pipeline [x]");
+    }
+
+    @Test
+    void anEvictedPipelineIsParsedAgain() {
+        IngestPipelines pipelines = runner.store("p", "{'processors': []}").pipelines();
+        Pipeline first = pipelines.get("p");
+        assertThat(pipelines.get("p")).isSameAs(first);
+
+        pipelines.evict();
+
+        assertThat(pipelines.used()).isEmpty();
+        assertThat(pipelines.get("p")).isNotSameAs(first);
     }
 
     @ParameterizedTest

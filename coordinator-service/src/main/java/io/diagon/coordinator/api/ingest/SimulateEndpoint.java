@@ -45,7 +45,7 @@ final class SimulateEndpoint implements RestEndpoint {
                         JsonMaps.readObject(request.body(), request.memory()),
                         request.hasVariable("id") ? request.variable("id") : null,
                         pipelines)
-                .run(isVerbose, request.memory()));
+                .run(isVerbose));
         return RestResponse.object(json -> JsonMembers.writeArray(json, "docs", results, result -> {
             if (isVerbose) {
                 writeProcessors(result.processors(), json);

@@ -8,9 +8,8 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.ingest.IngestPipelines;
 import io.diagon.ingest.document.Metadata;
-import io.diagon.memory.MemoryAccount;
-import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.write.Update;
 import io.diagon.protocol.write.WriteOperation;
 import io.diagon.protocol.write.WriteResult;
@@ -35,11 +34,9 @@ final class DocumentIngestion {
     private static final long NO_SEQ_NO = -2;
 
     private final IngestPipelines pipelines;
-    private final RequestBreaker breaker;
     private final IndexPipelines indices;
     private final RequestMemory added;
     private final BiConsumer<BulkItem, String> checkTarget;
-    private final long start = System.nanoTime();
 
     /**
      * @param added accounts for the bytes that pipelines add to the documents
@@ -47,13 +44,11 @@ final class DocumentIngestion {
      */
     DocumentIngestion(
             IngestPipelines pipelines,
-            RequestBreaker breaker,
             RequestMemory added,
             IndexPipelines indices,
             BiConsumer<BulkItem, String> checkTarget) {
         this.checkTarget = checkTarget;
         this.pipelines = pipelines;
-        this.breaker = breaker;
         this.added = added;
         this.indices = indices;
     }
@@ -87,16 +82,9 @@ final class DocumentIngestion {
         if (!isNeeded(item)) {
             return new Result(item, null);
         }
-        try (RequestMemory memory = breaker.open()) {
-            if (System.nanoTime() - start > IngestPipelines.MAX_TIME.toNanos()) {
-                throw new SearchException(
-                        ErrorCode.REJECTED_EXECUTION,
-                        "the pipelines of the request took longer than [" + IngestPipelines.MAX_TIME.toMinutes()
-                                + "m]");
-            }
-            BulkItem changed = item.operation().getType() == WriteOperation.Type.UPDATE
-                    ? update(item, memory)
-                    : document(item, memory);
+        RequestScope.current().checkCancelled();
+        try {
+            BulkItem changed = item.operation().getType() == WriteOperation.Type.UPDATE ? update(item) : document(item);
             if (changed != null) {
                 added.add(
                         Math.max(
@@ -114,9 +102,9 @@ final class DocumentIngestion {
     }
 
     /** Returns null if the document was dropped. */
-    private @Nullable BulkItem document(BulkItem item, MemoryAccount memory) {
+    private @Nullable BulkItem document(BulkItem item) {
         WriteOperation asked = item.operation();
-        Map<String, @Nullable Object> fields = run(asked.getSource(), names(item), item, memory);
+        Map<String, @Nullable Object> fields = run(asked.getSource(), names(item), item);
         if (fields == null) {
             return null;
         }
@@ -161,18 +149,18 @@ final class DocumentIngestion {
     }
 
     /** Runs the pipelines of what an update indexes if its document is missing. Returns null if that was dropped. */
-    private @Nullable BulkItem update(BulkItem item, MemoryAccount memory) {
+    private @Nullable BulkItem update(BulkItem item) {
         Update update = item.operation().getUpdate();
         Update.Builder changed = update.toBuilder();
         if (!update.getUpsert().isEmpty()) {
-            ByteString upsert = source(update.getUpsert(), names(item), item, memory);
+            ByteString upsert = source(update.getUpsert(), names(item), item);
             if (upsert == null) {
                 return null;
             }
             changed.setUpsert(upsert);
         }
         if (update.getDocAsUpsert()) { // like OpenSearch, without the pipeline of the request
-            ByteString document = source(update.getPartialDocument(), indices.of(item.index()), item, memory);
+            ByteString document = source(update.getPartialDocument(), indices.of(item.index()), item);
             if (document == null) {
                 return null;
             }
@@ -181,12 +169,11 @@ final class DocumentIngestion {
         return item.with(item.operation().toBuilder().setUpdate(changed).build());
     }
 
-    private @Nullable ByteString source(
-            ByteString source, IndexPipelines.Names names, BulkItem item, MemoryAccount memory) {
+    private @Nullable ByteString source(ByteString source, IndexPipelines.Names names, BulkItem item) {
         if (names.equals(IndexPipelines.Names.NONE)) {
             return source;
         }
-        Map<String, @Nullable Object> fields = run(source, names, item, memory);
+        Map<String, @Nullable Object> fields = run(source, names, item);
         if (fields == null) {
             return null;
         }
@@ -195,9 +182,8 @@ final class DocumentIngestion {
     }
 
     /** Returns the fields and the metadata after both pipelines, or null if one has dropped the document. */
-    private @Nullable Map<String, @Nullable Object> run(
-            ByteString source, IndexPipelines.Names names, BulkItem item, MemoryAccount memory) {
-        Map<String, @Nullable Object> fields = JsonMaps.readObject(source, memory);
+    private @Nullable Map<String, @Nullable Object> run(ByteString source, IndexPipelines.Names names, BulkItem item) {
+        Map<String, @Nullable Object> fields = JsonMaps.readObject(source);
         addMetadata(item, fields);
         if (!pipelines.run(names.first(), fields)) {
             return null;

@@ -50,7 +50,6 @@ final class IngestPhase {
         try (RequestMemory added = breaker.open()) {
             DocumentIngestion ingestion = new DocumentIngestion(
                     pipelines,
-                    breaker,
                     added,
                     new IndexPipelines(current),
                     (item, index) -> options.accessOf(item).checkName(current, index));

@@ -9,9 +9,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Operations on the values of documents: maps, lists, strings, numbers, booleans and null. */
 public final class Values {
-    /** The heap of a list, or of an entry of a map, without its values. */
-    private static final int CONTAINER_BYTES = 48;
-
     private Values() {}
 
     /** The class that OpenSearch names in error messages for a value. */
@@ -21,28 +18,6 @@ public final class Values {
             case List<?> _ -> "java.util.ArrayList";
             default -> value.getClass().getName();
         };
-    }
-
-    /** The approximate number of characters of the value as JSON. */
-    public static long length(@Nullable Object value) {
-        long length = 8;
-        switch (value) {
-            case String text -> length += text.length();
-            case Map<?, ?> map -> {
-                length += CONTAINER_BYTES * (map.size() + 2L);
-                for (Map.Entry<?, ?> member : map.entrySet()) {
-                    length += length(member.getKey()) + length(member.getValue());
-                }
-            }
-            case List<?> list -> {
-                length += CONTAINER_BYTES;
-                for (Object element : list) {
-                    length += length(element);
-                }
-            }
-            case null, default -> {}
-        }
-        return length;
     }
 
     /** Copies maps and lists at every level, and shares all other values. */

@@ -3,7 +3,6 @@ package io.diagon.ingest.pipeline;
 import io.diagon.error.SearchException;
 import io.diagon.ingest.document.Values;
 import io.diagon.ingest.pipeline.ProcessorStep.Condition;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.memory.RequestScope;
 import io.diagon.protocol.script.Script;
 import io.diagon.script.Scripts;
@@ -19,22 +18,15 @@ import org.jspecify.annotations.Nullable;
  * @param factories by type of processor
  */
 public record PipelineParser(Map<String, Operation.Factory> factories, Scripts scripts) {
-    /** The heap of a parsed pipeline. It outlives its request, so the supervisor cannot blame a request for it. */
-    private static final long MAX_BYTES = 32 << 20;
-
-    private static final int PROCESSOR_BYTES = 1024;
-    private static final int MAX_ERRORS = 100;
-
     /** Builds all processors. A missing or unknown option fails with PARSE. */
     public Pipeline parse(String id, Map<String, @Nullable Object> definition, OperationStats stats) {
         RequestScope.current().requireWorker();
-        MemoryAccount memory = MemoryAccount.upTo(MAX_BYTES);
         ProcessorOptions options = new ProcessorOptions(null, null, definition);
         var _ = options.optionalText("description");
         var _ = options.number("version", 0);
-        List<ProcessorStep> steps = steps(options.list("processors"), memory);
+        List<ProcessorStep> steps = steps(options.list("processors"));
         List<@Nullable Object> handlers = options.optionalList("on_failure");
-        List<ProcessorStep> onFailure = handlers == null ? List.of() : steps(handlers, memory);
+        List<ProcessorStep> onFailure = handlers == null ? List.of() : steps(handlers);
         options.requireAllRead("pipeline [" + id + "]");
         if (handlers != null && onFailure.isEmpty()) {
             throw options.error(null, "pipeline [" + id + "] cannot have an empty on_failure option defined");
@@ -43,18 +35,17 @@ public record PipelineParser(Map<String, Operation.Factory> factories, Scripts s
     }
 
     /** Reports the errors of many processors, the first as the main one. */
-    private List<ProcessorStep> steps(List<@Nullable Object> definitions, MemoryAccount memory) {
+    private List<ProcessorStep> steps(List<@Nullable Object> definitions) {
         List<ProcessorStep> steps = new ArrayList<>();
         List<SearchException> errors = new ArrayList<>();
         for (Object definition : definitions) {
+            RequestScope.current().checkCancelled();
             if (!(definition instanceof Map<?, ?> byType)) {
                 throw ProcessorOptions.error(null, null, "processors", "a processor has to be an object");
             }
             JsonMaps.cast(byType).forEach((type, options) -> {
                 try {
-                    if (errors.size() < MAX_ERRORS) {
-                        steps.add(step(type, options, memory));
-                    }
+                    steps.add(step(type, options));
                 } catch (SearchException invalid) {
                     errors.add(invalid);
                 }
@@ -75,8 +66,7 @@ public record PipelineParser(Map<String, Operation.Factory> factories, Scripts s
     }
 
     /** @param definition the options of the processor */
-    public ProcessorStep step(String type, @Nullable Object definition, MemoryAccount memory) {
-        memory.add(PROCESSOR_BYTES, "<pipeline>");
+    public ProcessorStep step(String type, @Nullable Object definition) {
         Map<String, @Nullable Object> values =
                 switch (definition) {
                     case null ->
@@ -101,12 +91,12 @@ public record PipelineParser(Map<String, Operation.Factory> factories, Scripts s
             throw ProcessorOptions.error(type, tag, null, "No processor type exists with name [" + type + "]");
         }
         List<@Nullable Object> handlers = general.optionalList("on_failure");
-        List<ProcessorStep> onFailure = handlers == null ? List.of() : steps(handlers, memory);
+        List<ProcessorStep> onFailure = handlers == null ? List.of() : steps(handlers);
         if (handlers != null && onFailure.isEmpty()) {
             throw ProcessorOptions.error(type, tag, "on_failure", "processors list cannot be empty");
         }
         try {
-            ProcessorOptions own = general.of(type, tag).paidBy(memory);
+            ProcessorOptions own = general.of(type, tag);
             Operation operation = factory.create(own);
             own.requireAllRead("processor [" + type + "]");
             return new ProcessorStep(

@@ -6,7 +6,6 @@ import io.diagon.dsl.template.Template;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.ingest.document.Values;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.common.Failure;
 import io.diagon.protocol.script.Script;
 import io.diagon.script.runtime.JsonMaps;
@@ -27,7 +26,6 @@ public final class ProcessorOptions {
     private final @Nullable String type;
     private final @Nullable String tag;
     private final Map<String, @Nullable Object> values;
-    private @Nullable MemoryAccount memory;
 
     /** @param type the type of the processor for error messages; null if the options are not those of one */
     public ProcessorOptions(@Nullable String type, @Nullable String tag, Map<String, @Nullable Object> values) {
@@ -39,16 +37,6 @@ public final class ProcessorOptions {
     /** The same options, as those of a processor of this type. */
     public ProcessorOptions of(String itsType, @Nullable String itsTag) {
         return new ProcessorOptions(itsType, itsTag, values);
-    }
-
-    ProcessorOptions paidBy(MemoryAccount pipeline) {
-        memory = pipeline;
-        return this;
-    }
-
-    /** Returns the memory account of the pipeline. Only the options of an ingest processor have one. */
-    public MemoryAccount memory() {
-        return Objects.requireNonNull(memory);
     }
 
     /** @param owner such as {@code processor [set]} */

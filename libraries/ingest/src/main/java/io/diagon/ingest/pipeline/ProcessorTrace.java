@@ -2,17 +2,12 @@ package io.diagon.ingest.pipeline;
 
 import io.diagon.error.SearchException;
 import io.diagon.ingest.document.IngestDocument;
-import io.diagon.ingest.document.Values;
-import io.diagon.memory.RequestMemory;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** What each processor did to a document, for verbose simulations. */
 public final class ProcessorTrace {
-    /** The average heap of a character of a document, with the objects around it. */
-    private static final int HEAP_BYTES = 4;
-
     public enum Status {
         SUCCESS,
         ERROR,
@@ -32,13 +27,7 @@ public final class ProcessorTrace {
             @Nullable IngestDocument document,
             @Nullable SearchException error) {}
 
-    private final RequestMemory memory;
     private final List<Result> results = new ArrayList<>();
-
-    /** @param memory accounts for the copies of the document */
-    public ProcessorTrace(RequestMemory memory) {
-        this.memory = memory;
-    }
 
     /** The live list, in the order of execution. A pipeline call comes before the processors that it runs. */
     public List<Result> results() {
@@ -53,21 +42,16 @@ public final class ProcessorTrace {
         if (document.isDropped()) {
             add(step, Status.DROPPED, null, null);
         } else {
-            add(step, Status.SUCCESS, copy(document), null);
+            add(step, Status.SUCCESS, document.copy(), null);
         }
     }
 
     void failed(ProcessorStep step, SearchException error, IngestDocument document) {
         if (step.ignoresFailure()) {
-            add(step, Status.ERROR_IGNORED, copy(document), error);
+            add(step, Status.ERROR_IGNORED, document.copy(), error);
         } else {
             add(step, Status.ERROR, null, error);
         }
-    }
-
-    private IngestDocument copy(IngestDocument document) {
-        memory.add(Values.length(document.fields()) * HEAP_BYTES, "<simulation>");
-        return document.copy();
     }
 
     /** A pipeline was called. The results of its processors follow. */

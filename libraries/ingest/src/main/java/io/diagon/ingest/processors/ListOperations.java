@@ -104,7 +104,7 @@ final class ListOperations {
         }
         Map.Entry<String, @Nullable Object> only =
                 processor.entrySet().iterator().next();
-        ProcessorStep step = parser.step(only.getKey(), only.getValue(), options.memory());
+        ProcessorStep step = parser.step(only.getKey(), only.getValue());
         return field.onList(
                 "cannot loop over its elements.",
                 (document, list) -> document.set(field.validPath(), forEach(document, step, new ArrayList<>(list))));

@@ -6,7 +6,6 @@ import io.diagon.ingest.document.FieldPath;
 import io.diagon.ingest.document.IngestDocument;
 import io.diagon.ingest.pipeline.Operation;
 import io.diagon.ingest.pipeline.ProcessorOptions;
-import io.diagon.memory.MemoryAccount;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,8 +13,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.opensearch.dissect.DissectException;
 import org.opensearch.dissect.DissectParser;
@@ -32,14 +29,6 @@ public final class Patterns {
 
     private static final long CHECK_MILLIS = 200;
     private static final MatcherWatchdog WATCHDOG = watchdog(() -> false);
-
-    private static final Pattern REFERENCE = Pattern.compile("%\\{([A-z0-9]+)");
-    private static final int MAX_EXPANDED_LENGTH = 200_000;
-    private static final int MAX_LEVELS = 100;
-    /** A compiled pattern keeps the map of all definitions, and code for each character of its expansion. */
-    private static final long DEFINITION_BYTES = 48;
-
-    private static final long CHARACTER_BYTES = 8;
 
     private Patterns() {}
 
@@ -67,12 +56,8 @@ public final class Patterns {
      *
      * @param isCancelled is called by another thread
      */
-    public static Grok compile(
-            String pattern,
-            BooleanSupplier isCancelled,
-            MemoryAccount memory,
-            Function<String, RuntimeException> error) {
-        return compile(List.of(pattern), builtIn(), false, false, watchdog(isCancelled), memory, error);
+    public static Grok compile(String pattern, BooleanSupplier isCancelled, Function<String, RuntimeException> error) {
+        return compile(List.of(pattern), builtIn(), false, false, watchdog(isCancelled), error);
     }
 
     private static Grok compile(
@@ -81,14 +66,7 @@ public final class Patterns {
             boolean traces,
             boolean capturesAll,
             MatcherWatchdog watchdog,
-            MemoryAccount memory,
             Function<String, RuntimeException> error) {
-        double length = expandedLength(combined(patterns, traces), definitions, new HashMap<>(), 0);
-        if (length > MAX_EXPANDED_LENGTH) {
-            throw error.apply("with their definitions, they have more than [" + MAX_EXPANDED_LENGTH
-                    + "] characters or [" + MAX_LEVELS + "] levels");
-        }
-        memory.add(DEFINITION_BYTES * definitions.size() + CHARACTER_BYTES * (long) length, "<grok>");
         try {
             return new Grok(definitions, combined(patterns, traces), watchdog, LOG::debug, capturesAll);
         } catch (RuntimeException invalid) {
@@ -110,13 +88,7 @@ public final class Patterns {
             own.forEach((name, definition) -> definitions.put(name, String.valueOf(definition)));
         }
         Grok grok = compile(
-                patterns,
-                definitions,
-                traces,
-                capturesAll,
-                WATCHDOG,
-                options.memory(),
-                reason -> options.error("patterns", reason));
+                patterns, definitions, traces, capturesAll, WATCHDOG, reason -> options.error("patterns", reason));
         return field.onText("cannot process it.", (document, text) -> {
             Map<String, Object> captures = grok.captures(text);
             if (captures == null) {
@@ -127,24 +99,6 @@ public final class Patterns {
                 traceMatch(document, patterns.size());
             }
         });
-    }
-
-    /**
-     * The length of a pattern in which all references are replaced by their definitions. It can double with each level.
-     *
-     * @param known the lengths of the definitions so far. Circular ones count as empty, since Grok refuses them.
-     */
-    private static double expandedLength(
-            String pattern, Map<String, String> definitions, Map<String, Double> known, int level) {
-        double length = level > MAX_LEVELS ? Double.POSITIVE_INFINITY : pattern.length();
-        for (Matcher reference = REFERENCE.matcher(pattern); length <= MAX_EXPANDED_LENGTH && reference.find(); ) {
-            String name = reference.group(1);
-            if (known.putIfAbsent(name, 0.0) == null) {
-                known.put(name, expandedLength(definitions.getOrDefault(name, ""), definitions, known, level + 1));
-            }
-            length += known.getOrDefault(name, 0.0);
-        }
-        return length;
     }
 
     /**

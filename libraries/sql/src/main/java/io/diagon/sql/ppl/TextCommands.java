@@ -103,7 +103,7 @@ final class TextCommands {
         String pattern = pipe.words().string().replaceAll("%\\{(\\w++)}", "%{$1:$1}");
         Execution execution = pipe.query().execution;
         Grok grok = io.diagon.ingest.processors.Patterns.compile(
-                pattern, execution.cluster()::isCancelled, execution.memory(), pipe.query()::invalid);
+                pattern, execution.cluster()::isCancelled, pipe.query()::invalid);
         for (String name : grok.captureConfig().stream()
                 .map(GrokCaptureConfig::name)
                 .distinct()

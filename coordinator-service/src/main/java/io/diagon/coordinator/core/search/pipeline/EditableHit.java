@@ -8,7 +8,6 @@ import io.diagon.dsl.format.FieldValueWriter;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.protocol.search.FetchedDocument;
 import io.diagon.script.runtime.JsonMaps;
-import io.diagon.script.sandbox.ValueSize;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -40,7 +39,7 @@ final class EditableHit {
             ByteString json = hit.document().getSource();
             source = json.isEmpty()
                     ? new HashMap<>()
-                    : parse(
+                    : JsonMaps.readObject(
                             request.body().hasSource()
                                     ? new SourceFiltering(request.body().getSource()).apply(json)
                                     : json);
@@ -56,22 +55,11 @@ final class EditableHit {
                         .write(hit.document().getFieldsList());
                 json.writeEndObject();
             });
-            fields = parse(ByteString.copyFrom(written)).get("fields") instanceof Map<?, ?> map
+            fields = JsonMaps.readObject(ByteString.copyFrom(written)).get("fields") instanceof Map<?, ?> map
                     ? JsonMaps.cast(map)
                     : new HashMap<>();
         }
         return fields;
-    }
-
-    private Map<String, @Nullable Object> parse(ByteString json) {
-        request.memory().add(json.size(), "<search_pipeline>"); // small hits add up
-        return JsonMaps.readObject(json, request.memory());
-    }
-
-    /** Sets a member of the source or of the fields, and accounts for its memory. */
-    void put(Map<String, @Nullable Object> part, String name, List<?> values) {
-        request.memory().add(2 * ValueSize.of(values), "<search_pipeline>");
-        part.put(name, values);
     }
 
     SearchHit toHit() {

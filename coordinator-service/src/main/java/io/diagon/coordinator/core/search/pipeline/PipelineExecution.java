@@ -10,6 +10,7 @@ import io.diagon.coordinator.core.search.pipeline.SearchPipelines.Pipeline;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.SearchException;
 import io.diagon.ingest.pipeline.OperationStats;
+import io.diagon.memory.RequestScope;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,9 +22,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs the processors of one search, and traces them for {@code verbose_pipeline}. Used by one thread at a time. */
 final class PipelineExecution {
-    /** The heap of a hit in the trace, besides its document. */
-    private static final int HIT_BYTES = 256;
-
     /** @param options those of the request that the processor has changed */
     private record Change(Run run, Map<String, @Nullable Object> options) {}
 
@@ -77,6 +75,7 @@ final class PipelineExecution {
         List<Step<List<SearchHit>>> steps = new ArrayList<>();
         runs.response().measure(() -> {
             for (int i = 0; i < pipeline.response().size(); i++) {
+                RequestScope.current().checkCancelled();
                 Run run = run(
                         pipeline.response().get(i),
                         runs.response().steps().get(i).stats(),
@@ -85,10 +84,6 @@ final class PipelineExecution {
                 if (verboseBody != null) {
                     List<SearchHit> output =
                             hits.stream().map(EditableHit::toHit).toList();
-                    output.forEach(hit -> response.plan()
-                            .request()
-                            .memory()
-                            .add((long) HIT_BYTES + hit.document().getSerializedSize(), "<search_pipeline>"));
                     steps.add(new Step<>(
                             run,
                             steps.isEmpty()

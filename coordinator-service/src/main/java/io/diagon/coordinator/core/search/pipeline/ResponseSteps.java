@@ -110,7 +110,7 @@ final class ResponseSteps {
                         throw invalid("field [" + field + "] has values that are not comparable");
                     }
                     List<?> sorted = values.stream().sorted().toList();
-                    hit.put(part, target, order.equals("asc") ? sorted : sorted.reversed());
+                    part.put(target, order.equals("asc") ? sorted : sorted.reversed());
                 }
             }
         });
@@ -127,10 +127,10 @@ final class ResponseSteps {
                 if (values.isEmpty() || !(values.getFirst() instanceof String text)) {
                     throw invalid("field [" + field + "] is not a string, cannot split");
                 }
-                hit.put(hit.fields(), target, List.of(separator.split(text, limit)));
+                hit.fields().put(target, List.of(separator.split(text, limit)));
             }
             if (hit.source().get(field) instanceof String text) {
-                hit.put(hit.source(), target, List.of(separator.split(text, limit)));
+                hit.source().put(target, List.of(separator.split(text, limit)));
             }
         });
     }

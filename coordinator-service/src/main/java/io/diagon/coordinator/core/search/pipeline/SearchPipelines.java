@@ -33,7 +33,6 @@ import org.jspecify.annotations.Nullable;
  * {@link ScriptThreads}. Thread-safe.
  */
 public final class SearchPipelines implements PipelineRunner {
-    private static final int MAX_PROCESSORS = 100;
     private static final String REQUEST = "request_processors";
     private static final String PHASE_RESULTS = "phase_results_processors";
     private static final String RESPONSE = "response_processors";
@@ -124,8 +123,8 @@ public final class SearchPipelines implements PipelineRunner {
             ProcessorOptions pipeline, String list, Map<String, Function<ProcessorOptions, T>> types) {
         List<Configured<T>> processors = new ArrayList<>();
         for (Object definition : Objects.requireNonNullElse(pipeline.optionalList(list), List.of())) {
-            if (!(definition instanceof Map<?, ?> byType) || processors.size() >= MAX_PROCESSORS) {
-                throw pipeline.error(list, "must have at most [" + MAX_PROCESSORS + "] objects");
+            if (!(definition instanceof Map<?, ?> byType)) {
+                throw pipeline.error(list, "a processor has to be an object");
             }
             for (String type : JsonMaps.cast(byType).keySet()) {
                 Function<ProcessorOptions, T> factory = types.get(type);
