@@ -140,14 +140,6 @@ class PplTest extends SharedClusterTest {
         assertThat(response.path("truncated").asBoolean()).isTrue();
     }
 
-    @Test
-    void aLongTextIsNotCopiedForEachUse() {
-        String text = "source=calls | eval a = '" + "x".repeat(5000) + "', b = length(concat(host" + ", a".repeat(20)
-                + ")) | stats max(b)";
-        assertThat(query(text).path("datarows")).hasToString("[[100001]]");
-        assertThat(query("explain " + text).toString()).contains("root").hasSizeLessThan(5000);
-    }
-
     /** Begins a query with five billion rows. */
     private static String endless() {
         return "| eval a = split(space(999), ''), b = a, c = a | expand a | expand b | expand c";
@@ -160,12 +152,7 @@ class PplTest extends SharedClusterTest {
                 "/_cluster/settings",
                 "{\"transient\": {\"indices.breaker.request.limit\": \"5mb\", \"plugins.query.spill_limit\": \"0b\"}}");
         try {
-            for (String command : List.of(
-                    "dedup n | stats count()",
-                    "stats values(n)",
-                    "eventstats count()",
-                    "head 1" + " | eval line = repeat(substring(line, 1, 1), 999999) | expand line".repeat(4)
-                            + " | stats count()")) {
+            for (String command : List.of("dedup n | stats count()", "stats values(n)", "eventstats count()")) {
                 assertThat(query(endless() + " | streamstats count() as n | " + command)
                                 .path("status")
                                 .asInt())

@@ -3,7 +3,6 @@ package io.diagon.sql.export;
 import com.google.common.collect.Sets;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
@@ -23,9 +22,6 @@ import java.util.stream.Collectors;
 
 /** Chooses the columns of an export, and one type for each in all indices. */
 final class Columns {
-    /** With its vector and its part of the schema. */
-    private static final int COLUMN_BYTES = 2000;
-
     private final Map<String, MergedField> fields = new HashMap<>();
     private final Set<String> selectable = new TreeSet<>();
     private final Set<String> unreadable = new HashSet<>();
@@ -40,13 +36,11 @@ final class Columns {
         }
     }
 
-    Columns(Collection<IndexMetadata> indices, boolean hasMaskedTexts, MemoryAccount memory) {
+    Columns(Collection<IndexMetadata> indices, boolean hasMaskedTexts) {
         Set<IndexMapping> seen = new HashSet<>();
         for (IndexMetadata index : indices) {
             if (seen.add(index.getMapping())) {
-                int before = fields.size();
                 add(new IndexFields(index), hasMaskedTexts);
-                memory.add((long) COLUMN_BYTES * (fields.size() - before), "columns");
             }
         }
         IndexFields.METADATA.forEach(name -> fields.put(

@@ -43,7 +43,7 @@ public final class Export {
         if (limit < 0) {
             throw SearchException.invalid("[size] cannot be negative [" + limit + "]");
         }
-        columns = new Columns(indices, indices.stream().anyMatch(isMasked), memory)
+        columns = new Columns(indices, indices.stream().anyMatch(isMasked))
                 .select(
                         body.find("fields")
                                 .map(Json::asTexts)

@@ -1,6 +1,5 @@
 package io.diagon.sql.plan;
 
-import com.google.common.hash.Hashing;
 import io.diagon.error.SearchException;
 import io.diagon.sql.function.Functions;
 import io.diagon.sql.function.Lambda;
@@ -19,7 +18,6 @@ import org.apache.calcite.rex.RexCall;
 import org.apache.calcite.rex.RexInputRef;
 import org.apache.calcite.rex.RexLiteral;
 import org.apache.calcite.rex.RexNode;
-import org.apache.calcite.rex.RexShuttle;
 import org.apache.calcite.rex.RexUtil;
 import org.apache.calcite.sql.SqlKind;
 import org.apache.calcite.sql.fun.SqlStdOperatorTable;
@@ -211,27 +209,5 @@ public final class Expressions {
     /** An expression that reads the value at a dotted path within an object. */
     public static RexNode member(RexNode object, String path) {
         return call("member of", object, literal(path));
-    }
-
-    /**
-     * Turns long texts into calls with short names. Each use of a column copies its expression into the plan, and into
-     * the text of the plan.
-     */
-    static List<RexNode> withoutLongTexts(List<RexNode> columns) {
-        return new RexShuttle() {
-            @Override
-            public RexNode visitCall(RexCall call) {
-                return call.getOperator().getName().equals("relevance") ? call : super.visitCall(call);
-            }
-
-            @Override
-            public RexNode visitLiteral(RexLiteral literal) {
-                if (!(RelTypes.valueOf(literal) instanceof String text) || text.length() <= MAX_FOLDED_TEXT) {
-                    return literal;
-                }
-                return Scalar.internal("text " + Hashing.sha256().hashUnencodedChars(text), Type.KEYWORD, _ -> text)
-                        .of(List.of());
-            }
-        }.apply(columns);
     }
 }

@@ -63,10 +63,9 @@ public record Relation(RelNode node, List<Column> columns) {
         return IntStream.range(0, count).<RexNode>mapToObj(this::reference).toList();
     }
 
-    /** Calcite chooses the column names. Long text constants become short calls, so the plan stays small. */
+    /** Calcite chooses the column names. */
     public static RelNode project(RelNode input, List<RexNode> expressions, Set<CorrelationId> correlations) {
-        return LogicalProject.create(
-                input, List.of(), Expressions.withoutLongTexts(expressions), (List<String>) null, correlations);
+        return LogicalProject.create(input, List.of(), expressions, (List<String>) null, correlations);
     }
 
     /** Conditions with subqueries come last, so that the others can move into joins and searches. */

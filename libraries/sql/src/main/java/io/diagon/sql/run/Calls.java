@@ -6,8 +6,6 @@ import io.diagon.sql.function.Scalar;
 import io.diagon.sql.value.RelTypes;
 import io.diagon.sql.value.Type;
 import io.diagon.sql.value.Values;
-import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.function.IntPredicate;
 import java.util.stream.Stream;
@@ -27,8 +25,6 @@ record Calls(RexCall call, Formula[] operands, Execution execution) {
             return this::lambda;
         }
         if (function != null) {
-            // Stacked operators each hold a row, so each call pays for its largest result.
-            long[] paid = {0};
             Runnable step = execution::step;
             Type[] types = call.getOperands().stream().map(RelTypes::typeOf).toArray(Type[]::new);
             return row -> {
@@ -37,15 +33,7 @@ record Calls(RexCall call, Formula[] operands, Execution execution) {
                 for (int i = 0; i < arguments.length; i++) {
                     arguments[i] = function.argument(operands[i].evaluate(row), types[i]);
                 }
-                Object value = function.call(arguments, type, step);
-                long length = value instanceof String text
-                        ? text.length()
-                        : value instanceof List || value instanceof Map ? Values.bytes(value) / 2 : 0;
-                if (length > paid[0]) {
-                    execution.memory().add(2 * (length - paid[0]), "functions");
-                    paid[0] = length;
-                }
-                return value;
+                return function.call(arguments, type, step);
             };
         }
         Formula first = operands[0];

@@ -19,9 +19,6 @@ public final class Highlights {
                     .addPostTags(Relevance.END))
             .build();
 
-    private static final int MAX_FIELDS = 100;
-    private static final int MAX_TAG = 100;
-
     private Highlights() {}
 
     /** Reads the member {@code highlight} of PPL: a list of fields, or an object as in a search. */
@@ -33,9 +30,6 @@ public final class Highlights {
             withOptions(defaults, body.with("fields", null));
         }
         Collection<String> names = fields.isObject() ? fields.members().keySet() : fields.asTexts();
-        if (names.size() > MAX_FIELDS) {
-            throw invalid("[highlight] has at most [" + MAX_FIELDS + "] fields");
-        }
         Highlight.Builder highlight = Highlight.newBuilder();
         names.forEach(name -> highlight.addFields(
                 withOptions(defaults.clone().setField(name), fields.members().getOrDefault(name, Json.EMPTY_OBJECT))));
@@ -56,9 +50,6 @@ public final class Highlights {
 
     /** The unified highlighter uses only the first one. */
     private static String tag(Json tags) {
-        return tags.asTexts().stream()
-                .findFirst()
-                .filter(tag -> tag.length() <= MAX_TAG)
-                .orElseThrow(() -> invalid("[highlight] needs a tag of at most [" + MAX_TAG + "] characters"));
+        return tags.asTexts().stream().findFirst().orElseThrow(() -> invalid("[highlight] needs a tag"));
     }
 }

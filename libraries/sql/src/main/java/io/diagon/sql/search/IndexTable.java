@@ -91,7 +91,6 @@ public final class IndexTable extends RelOptAbstractTable {
         }
         List<Field> fields = Stream.concat(fieldsOf(indices).stream(), Field.OF_HITS.stream())
                 .toList();
-        cluster.memory().add(300L * fields.size(), "columns");
         return new IndexTable(
                 cluster,
                 expression,
