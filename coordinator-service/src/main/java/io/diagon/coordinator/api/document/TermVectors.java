@@ -11,7 +11,6 @@ import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.index.FieldDeclarations;
 import io.diagon.index.Wildcards;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.common.Value;
 import io.diagon.protocol.mapping.FieldMapping;
@@ -173,7 +172,7 @@ final class TermVectors {
                 values = isMapped ? field.indexedValues(document) : document.valuesAt(field.path());
             }
             SortedMap<String, List<AnalyzeResponse.Token>> tokens =
-                    values.isEmpty() ? new TreeMap<>() : analyze(state, index, name, values, options, rest.memory());
+                    values.isEmpty() ? new TreeMap<>() : analyze(state, index, name, values, options);
             if (!tokens.isEmpty()) {
                 terms.put(
                         name,
@@ -209,12 +208,7 @@ final class TermVectors {
     }
 
     private SortedMap<String, List<AnalyzeResponse.Token>> analyze(
-            ClusterState state,
-            IndexMetadata index,
-            String field,
-            List<Json> values,
-            TermVectorOptions options,
-            MemoryAccount memory) {
+            ClusterState state, IndexMetadata index, String field, List<Json> values, TermVectorOptions options) {
         AnalyzeRequest.Builder request =
                 AnalyzeRequest.newBuilder().setMaxTokenCount(IndexSettings.MAX_TOKEN_COUNT.in(index.getSettingsMap()));
         String analyzerName = options.analyzers().getOrDefault(field, "");
@@ -226,7 +220,7 @@ final class TermVectors {
         values.forEach(value -> request.addTexts(value.asText()));
         SortedMap<String, List<AnalyzeResponse.Token>> terms = new TreeMap<>();
         for (AnalyzeResponse.Token token :
-                analyzer.analyze(state, index, request.build(), memory).getTokensList()) {
+                analyzer.analyze(state, index, request.build()).getTokensList()) {
             terms.computeIfAbsent(token.getText(), term -> new ArrayList<>()).add(token);
         }
         return terms;

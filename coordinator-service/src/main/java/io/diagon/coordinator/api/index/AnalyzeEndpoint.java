@@ -51,7 +51,7 @@ final class AnalyzeEndpoint implements RestEndpoint {
         IndexMetadata index =
                 request.hasVariable("index") ? IndexParameters.first(state, request.variable("index")) : null;
         setLimits(analyze, index == null ? Map.of() : index.getSettingsMap());
-        AnalyzeResponse response = client.analyze(state, index, analyze.build(), request.memory());
+        AnalyzeResponse response = client.analyze(state, index, analyze.build());
         return !response.getJson().isEmpty()
                 ? RestResponse.json(json -> RawJson.write(json, response.getJson()))
                 : RestResponse.object(json -> writeTokens(response, json));

@@ -12,7 +12,7 @@ import io.diagon.coordinator.core.cluster.TrackedRequest;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
-import io.diagon.memory.MemoryAccount;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
@@ -31,9 +31,6 @@ import org.jspecify.annotations.Nullable;
 public final class AnalyzeClient {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
-    /** The heap of a token without its texts, with its place in a list or a map. */
-    private static final long TOKEN_BYTES = 256;
-
     private final NodeClient client;
     private final ClusterStateWatcher watcher;
     private final CrashingRequests crashes;
@@ -45,12 +42,9 @@ public final class AnalyzeClient {
     }
 
     /** @param index the index whose analyzers and fields the request can use; null if any data node can answer */
-    public AnalyzeResponse analyze(
-            ClusterState state, @Nullable IndexMetadata index, AnalyzeRequest request, MemoryAccount memory) {
-        AnalyzeResponse response =
-                call(index == null ? state : watcher.awaitFailovers(state, List.of(index)), index, request);
-        memory.add(response.getSerializedSize() + TOKEN_BYTES * response.getTokensCount(), "<tokens>");
-        return response;
+    public AnalyzeResponse analyze(ClusterState state, @Nullable IndexMetadata index, AnalyzeRequest request) {
+        RequestScope.current().requireWorker();
+        return call(index == null ? state : watcher.awaitFailovers(state, List.of(index)), index, request);
     }
 
     private AnalyzeResponse call(ClusterState state, @Nullable IndexMetadata index, AnalyzeRequest request) {

@@ -1,6 +1,5 @@
 package io.diagon.coordinator.core.embedding;
 
-import io.diagon.error.SearchException;
 import java.text.BreakIterator;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,17 +15,11 @@ public final class Chunks {
      * Chinese.
      */
     private static final int MAX_BYTES = 1_000;
-    /** Embedding this much takes one core about ten seconds. */
-    private static final int MAX_TEXT_LENGTH = 200_000;
 
     private Chunks() {}
 
     /** Returns nothing for a blank text. */
     public static List<String> of(String text) {
-        if (text.length() > MAX_TEXT_LENGTH) {
-            throw SearchException.invalid(
-                    "a text to embed is longer than [" + MAX_TEXT_LENGTH + "] characters [" + text.length() + "]");
-        }
         List<String> chunks = new ArrayList<>();
         for (int start = 0, end; start < text.length(); start = end) {
             end = limit(text, start);

@@ -133,6 +133,7 @@ public final class Embeddings implements TextEmbedder, AutoCloseable {
                             .toList();
                     running.add(submit(threads, () -> embedBatch(models.get(model), batch)));
                 }
+                RequestScope.current().checkCancelled();
                 List<float[]> done = await(running.remove());
                 embeddings.addAll(done);
                 pendingChunks.add(-done.size());

@@ -2,6 +2,7 @@ package io.diagon.dsl.reduce.pipeline;
 
 import static io.diagon.error.SearchException.invalid;
 
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.aggregation.MovingAverageModel;
 import io.diagon.protocol.aggregation.MovingAverageModel.Name;
 import java.util.Arrays;
@@ -11,15 +12,11 @@ import org.opensearch.search.aggregations.pipeline.MovingFunctions;
 
 /** Applies the model of {@code moving_avg} to windows of a series. */
 final class MovingAverages {
-    /** Limits the time that the windows of one series take to a fraction of a second. */
-    private static final long MAX_VALUES = 50_000_000;
-
     private static final int ROUNDS = 4;
     private static final int GRID = 50;
 
     private final MovingAverageModel model;
     private final double[] series;
-    private long valuesRead;
 
     /** @param series NaN values are left out */
     MovingAverages(MovingAverageModel model, double[] series, int window) {
@@ -75,14 +72,9 @@ final class MovingAverages {
     }
 
     private double[] read(long from, long to) {
+        RequestScope.current().checkCancelled();
         int end = Math.clamp(to, 0, series.length);
-        double[] window = Arrays.copyOfRange(series, Math.clamp(from, 0, end), end);
-        valuesRead += window.length;
-        if (valuesRead > MAX_VALUES) {
-            throw invalid("the windows of a moving function have more than [" + MAX_VALUES
-                    + "] values together. Use a smaller [window]");
-        }
-        return window;
+        return Arrays.copyOfRange(series, Math.clamp(from, 0, end), end);
     }
 
     private static double[] forecast(MovingAverageModel model, double[] window, int count) {
