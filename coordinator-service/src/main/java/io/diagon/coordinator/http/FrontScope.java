@@ -249,6 +249,12 @@ final class FrontScope extends RequestScope {
         listed = description;
     }
 
+    @Override
+    public synchronized void onOwnTask() {
+        listed = null;
+        task = null;
+    }
+
     /** The first listing creates the task, so other requests allocate none. */
     synchronized Optional<Task> task(TaskRegistry registry) {
         TaskRegistry.Request description = listed;

@@ -2,7 +2,6 @@ package io.diagon.coordinator.http;
 
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.access.Access;
-import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.cluster.EventLoops;
 import io.diagon.coordinator.core.cluster.PendingResult;
 import io.diagon.coordinator.core.tasks.TaskRegistry;
@@ -18,12 +17,10 @@ import io.netty.channel.EventLoop;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
 import java.io.IOException;
-import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -41,15 +38,6 @@ import org.slf4j.MDC;
  */
 final class RestDispatcher {
     private static final Logger LOG = LoggerFactory.getLogger(RestDispatcher.class);
-
-    /** The handlers of these actions register a task, which users can cancel. */
-    private static final Set<Action> WITH_OWN_TASK = EnumSet.of(
-            Action.SEARCH,
-            Action.MULTI_SEARCH,
-            Action.FORCE_MERGE,
-            Action.OPEN_INDEX,
-            Action.RESIZE,
-            Action.LIST_TASKS);
 
     private final RestRoutes routes;
     private final RestMetrics metrics;
@@ -426,7 +414,7 @@ final class RestDispatcher {
 
         private void enter(FrontScope front, RestRoute route) {
             Placement placement = route.placement();
-            if (placement != Placement.WORKER && !WITH_OWN_TASK.contains(route.action())) {
+            if (placement != Placement.WORKER) {
                 front.describe(new TaskRegistry.Request(route.action().permission(), () -> "", opaqueId));
             }
             if (worker == null) {

@@ -9,12 +9,14 @@ import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.coordinator.core.index.IndexResolver;
 import io.diagon.coordinator.core.index.ResolvedIndex;
+import io.diagon.coordinator.core.tasks.TaskRegistry;
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.search.SearchBodyParser;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
+import io.diagon.memory.Ledger;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
 import io.diagon.memory.RequestScope;
@@ -75,6 +77,13 @@ class FrontScopeTest {
     @Test
     void aStoredQueryThatExpandsIsRefused() {
         assertThatThrownBy(() -> parse("{'query': " + LONG_EXPANSION + "}")).hasMessageContaining("expands to more");
+    }
+
+    @Test
+    void manySmallTreesMove() {
+        ByteString tree = ByteString.copyFromUtf8("[" + "1,".repeat(100) + "1]");
+        assertThat(moves(() -> IntStream.range(0, 1000).forEach(_ -> Json.parse(tree))))
+                .isTrue();
     }
 
     @Test
@@ -197,6 +206,19 @@ class FrontScopeTest {
             late.extendDeadline();
             late.checkWait();
         }
+    }
+
+    @Test
+    void aTaskTakesThePlaceOfItsRequest() {
+        TaskRegistry tasks = new TaskRegistry("node", 0, new Ledger());
+        FrontScope scope = scopeOf("user", 0);
+        scope.describe(new TaskRegistry.Request("search", () -> "", null));
+        assertThat(scope.task(tasks)).isPresent();
+
+        scope.run(() -> tasks.register("search", () -> "", scope.memory(), null));
+
+        assertThat(scope.task(tasks)).isEmpty();
+        assertThat(tasks.all()).hasSize(1);
     }
 
     private FrontScope scopeOf(String user, int minutesAgo) {

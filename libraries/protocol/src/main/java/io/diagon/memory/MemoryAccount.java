@@ -1,10 +1,15 @@
 package io.diagon.memory;
 
+import io.diagon.protocol.common.Failure;
+
 /** Pays for the heap of bodies, responses, joins, sorts and groups. So a large request gets 429, and ends no worker. */
 @FunctionalInterface
 public interface MemoryAccount {
     /** The heap of one parsed definition: about 100,000 JSON values. */
     long DEFINITION_BYTES = 16 << 20;
+
+    /** The cost of an item covers a failure of this size. */
+    int SHORT_FAILURE_BYTES = 200;
 
     /**
      * Called before the allocation, or in small steps during it.
@@ -14,17 +19,29 @@ public interface MemoryAccount {
      */
     void add(long bytes, String label);
 
+    /** Pays for the failure of one item. A request may have many, and each may quote a long definition. */
+    default void addFailure(Failure failure) {
+        if (failure.getSerializedSize() > SHORT_FAILURE_BYTES) {
+            add(2L * failure.getSerializedSize(), "<failure>");
+        }
+    }
+
     /**
      * Collects small amounts, and charges this account with 16 KiB or more at a time. So most requests never contend
-     * for the breaker, and up to one step stays unpaid. The result is not thread-safe.
+     * for the breaker, and up to one step stays unpaid. A request may keep thousands of small trees, so it
+     * {@linkplain RequestScope#spend spends} the first step at once. The result is not thread-safe.
      */
     default MemoryAccount inSteps() {
-        long[] unpaid = {0};
+        RequestScope request = RequestScope.current();
+        long[] total = {0};
+        long[] paid = {0};
         return (bytes, label) -> {
-            unpaid[0] += bytes;
-            if (unpaid[0] >= 16 << 10) {
-                add(unpaid[0], label);
-                unpaid[0] = 0;
+            total[0] += bytes;
+            if (total[0] - paid[0] >= 16 << 10) {
+                add(total[0] - paid[0], label);
+                paid[0] = total[0];
+            } else if (paid[0] == 0) {
+                request.spend(bytes);
             }
         };
     }

@@ -9,7 +9,6 @@ import java.util.function.ToLongFunction;
 
 /** The heap that one request has reserved in the breaker. {@link #close} releases it. Thread-safe. */
 public final class RequestMemory implements MemoryAccount, AutoCloseable {
-    private static final int SHORT_ERROR_LENGTH = 512;
 
     private final RequestBreaker breaker;
     private final List<RequestMemory> parts = new ArrayList<>();
@@ -45,14 +44,6 @@ public final class RequestMemory implements MemoryAccount, AutoCloseable {
     public void add(long bytes, String label) {
         RequestScope.current().onReserve(bytes);
         reserve(bytes, label);
-    }
-
-    /** Pays for the error of one item, which may quote a long definition. The cost of an item covers a short one. */
-    public void addError(SearchException failure) {
-        int length = String.valueOf(failure.getMessage()).length();
-        if (length > SHORT_ERROR_LENGTH) {
-            add(2L * length, "<errors>");
-        }
     }
 
     private synchronized void reserve(long bytes, String label) {

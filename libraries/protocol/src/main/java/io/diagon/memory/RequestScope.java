@@ -111,6 +111,9 @@ public class RequestScope {
      */
     public void checkWait() {}
 
+    /** The request has registered a task, so {@code _tasks} need not list the request itself. */
+    public void onOwnTask() {}
+
     /** Lets the work go on when its client goes. Only the supervisor's limits then run the given action. */
     public void detach(Runnable cancel) {}
 }

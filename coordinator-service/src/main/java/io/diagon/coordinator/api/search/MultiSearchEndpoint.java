@@ -155,7 +155,7 @@ class MultiSearchEndpoint implements RestEndpoint {
             }
             search = searches.prepare(caller, line.parameters().indices(), source, source.options());
         } catch (SearchException failure) {
-            whole.addError(failure);
+            whole.addFailure(failure.toFailure());
             return ShardFailureWriter.ofAllShards(failure)
                     .map(ShardFailureWriter::response)
                     .orElseGet(() -> RestResponse.error(failure));
@@ -167,7 +167,7 @@ class MultiSearchEndpoint implements RestEndpoint {
         } catch (SearchPhaseException failure) {
             return ShardFailureWriter.response(failure);
         } catch (SearchException failure) {
-            whole.addError(failure);
+            whole.addFailure(failure.toFailure());
             return RestResponse.error(failure);
         }
     }

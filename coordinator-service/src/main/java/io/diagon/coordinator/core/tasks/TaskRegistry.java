@@ -160,6 +160,7 @@ public final class TaskRegistry {
     }
 
     private Task register(String action, Supplier<String> description, Task.Status status, @Nullable Task parent) {
+        RequestScope.current().onOwnTask();
         long now = System.currentTimeMillis();
         LongFunction<Task> create =
                 number -> new Task(node, number, action, description, status, MDC.get("opaque_id"), parent, now);

@@ -19,8 +19,6 @@ public final class ResponseMemory implements AutoCloseable {
     /** Larger portions save few round trips, and fewer of them fit into memory at the same time. */
     private static final long PORTION_BYTES = 4 << 20;
 
-    private static final int SHORT_FAILURE_BYTES = 200;
-
     private final RequestMemory memory;
     private final AtomicLong documents = new AtomicLong();
     private final BooleanSupplier isAbandoned;
@@ -41,15 +39,13 @@ public final class ResponseMemory implements AutoCloseable {
         return paid(GrpcFailures.toFailure(cause), memory);
     }
 
-    /** A request may have a long failure for each of its items. One that the account refuses is cut. */
+    /** Cuts a failure that the account refuses. */
     public static Failure paid(Failure failure, MemoryAccount memory) {
         try {
-            if (failure.getSerializedSize() > SHORT_FAILURE_BYTES) {
-                memory.add(2L * failure.getSerializedSize(), "<failure>");
-            }
+            memory.addFailure(failure);
             return failure;
         } catch (SearchException refused) {
-            return GrpcFailures.shortened(failure, SHORT_FAILURE_BYTES);
+            return GrpcFailures.shortened(failure, MemoryAccount.SHORT_FAILURE_BYTES);
         }
     }
 

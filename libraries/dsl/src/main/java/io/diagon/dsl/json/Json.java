@@ -66,7 +66,7 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
 
     /** For a body or a document. Throws CIRCUIT_BREAKING if the tree takes more memory than the account allows. */
     public static Json parse(ByteString body, MemoryAccount memory) {
-        return new JsonReader(memory).read(body);
+        return new JsonReader(memory.inSteps()).read(body);
     }
 
     /**

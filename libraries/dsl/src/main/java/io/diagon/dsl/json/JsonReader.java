@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
-import io.diagon.memory.RequestScope;
 import io.diagon.script.runtime.SharedJsonFactory;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -35,19 +34,12 @@ final class JsonReader {
     private static final int VALUE_BYTES = 96;
 
     private static final int MEMBER_BYTES = 112;
-    /** {@link MemoryAccount#inSteps} leaves up to so much unpaid, and a request may keep thousands of small trees. */
-    private static final int UNPAID_BYTES = 16 << 10;
+    private static final String LABEL = "<request_body>";
 
     private final MemoryAccount memory;
-    private long total;
 
     JsonReader(MemoryAccount memory) {
-        this.memory = memory.inSteps();
-    }
-
-    private void account(long bytes) {
-        total += bytes;
-        memory.add(bytes, "<request_body>");
+        this.memory = memory;
     }
 
     Json read(ByteString body) {
@@ -65,7 +57,6 @@ final class JsonReader {
                         at.getLineNr(),
                         at.getColumnNr());
             }
-            RequestScope.current().spend(Math.min(total, UNPAID_BYTES));
             return value;
         } catch (JacksonException malformed) {
             TokenStreamLocation at = malformed.getLocation();
@@ -82,7 +73,7 @@ final class JsonReader {
         int line = at.getLineNr();
         int column = at.getColumnNr();
         JsonToken token = parser.currentToken();
-        account(VALUE_BYTES);
+        memory.add(VALUE_BYTES, LABEL);
         return switch (token) {
             case START_OBJECT -> new Json(Json.Kind.OBJECT, members(parser), List.of(), "", line, column);
             case START_ARRAY -> new Json(Json.Kind.ARRAY, Map.of(), elements(parser), "", line, column);
@@ -98,7 +89,7 @@ final class JsonReader {
 
     private Json scalar(Json.Kind kind, JsonParser parser, int line, int column) {
         String text = parser.getString();
-        account(text.length());
+        memory.add(text.length(), LABEL);
         return new Json(kind, Map.of(), List.of(), text, line, column);
     }
 
@@ -106,7 +97,7 @@ final class JsonReader {
         Map<String, Json> members = new LinkedHashMap<>();
         while (parser.nextToken() != JsonToken.END_OBJECT) {
             String name = parser.currentName();
-            account(MEMBER_BYTES + name.length());
+            memory.add(MEMBER_BYTES + name.length(), LABEL);
             parser.nextToken();
             members.put(name, value(parser));
         }

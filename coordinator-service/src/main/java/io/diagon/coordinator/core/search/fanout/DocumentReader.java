@@ -179,7 +179,7 @@ public final class DocumentReader {
                     byShard.computeIfAbsent(ShardKey.of(one.shard), shard -> new ArrayList<>())
                             .add(one);
                 } catch (SearchException failure) {
-                    memory.addError(failure);
+                    memory.addFailure(failure.toFailure());
                     results[i] = new GetResult(item, item.index(), null, failure);
                 }
             }
