@@ -16,11 +16,11 @@ class DepthGuard {
   static constexpr int kMaxDepth = 512, kMaxDepthOfEventLoop = 6;
 
   // Throws kIllegalArgument beyond kMaxDepth. `what` names the input in the message.
-  explicit DepthGuard(const char* what) {
-    if (depth_ >= max_depth_) fail(what);
-    ++depth_;
+  explicit DepthGuard(const char* what, int levels = 1) : levels_(levels) {
+    if (depth_ + levels > max_depth_) fail(what, depth_ + levels);
+    depth_ += levels;
   }
-  ~DepthGuard() { --depth_; }
+  ~DepthGuard() { depth_ -= levels_; }
   DepthGuard(const DepthGuard&) = delete;
   DepthGuard& operator=(const DepthGuard&) = delete;
 
@@ -33,11 +33,12 @@ class DepthGuard {
   static bool is_shallow() noexcept { return depth_ < kMaxDepth / 4; }
 
  private:
-  [[noreturn, gnu::cold, gnu::noinline]] static void fail(const char* what) {
-    if (depth_ < kMaxDepth) throw WorkerThreadRequired();
+  [[noreturn, gnu::cold, gnu::noinline]] static void fail(const char* what, int depth) {
+    if (depth <= kMaxDepth) throw WorkerThreadRequired();
     reject_argument(std::string(what) + " is nested too deeply, more than [" + std::to_string(kMaxDepth) + "] levels");
   }
 
+  const int levels_;
   static inline thread_local int depth_ = 0, max_depth_ = kMaxDepth;
 };
 

@@ -1,7 +1,6 @@
 // Joins the clauses of query strings, by the rules of Lucene's classic and simple query parsers.
 
 #include <algorithm>
-#include <forward_list>
 
 #include "base/depth_guard.h"
 #include "query/clauses/text.h"
@@ -14,17 +13,14 @@ using Clause = v1::QueryStringQuery::Clause;
 
 Occur occur_of(v1::Operator between) { return between == v1::AND ? Occur::kMust : Occur::kShould; }
 
-// The levels of weights that a query string may become, with those of its parentheses. A DepthGuard does not see their
-// sum, because a clause is compiled before the later changes of the operator wrap it.
-int query_string_levels(const v1::QueryStringQuery& query) {
-  int levels = 0;
-  std::optional<v1::Operator> previous;
-  for (const Clause& clause : query.clauses()) {
-    const v1::Operator between = clause.has_conjunction() ? clause.conjunction() : query.default_operator();
-    if (query.is_simple() && std::exchange(previous, between) != between) ++levels;
-    if (clause.query().has_query_string())
-      levels = std::max(levels, query_string_levels(clause.query().query_string()) + 1);
-  }
+// Each change of the operator wraps the clauses before it, which are compiled already. So they count in advance, and
+// like parentheses as two levels.
+int levels_of(const v1::QueryStringQuery& query) {
+  auto between = [&](int i) {
+    return query.clauses(i).has_conjunction() ? query.clauses(i).conjunction() : query.default_operator();
+  };
+  int levels = 1;
+  for (int i = 2; query.is_simple() && i < query.clauses_size(); ++i) levels += between(i) != between(i - 1) ? 2 : 0;
   return levels;
 }
 
@@ -34,7 +30,7 @@ class QueryStringCompiler {
 
   // is_counted: a minimum_should_match may apply to the result, or to its only clause.
   TextClauses group(const v1::QueryStringQuery& query, float boost, bool is_counted) {
-    const DepthGuard guard("the query");
+    const DepthGuard guard("the query", levels_of(query));
     return query.is_simple() ? simple(query, boost, is_counted) : classic(query, boost, is_counted);
   }
 
@@ -88,7 +84,6 @@ class QueryStringCompiler {
   TextClauses simple(const v1::QueryStringQuery& query, float boost, bool is_counted) {
     TextClauses all;
     std::optional<v1::Operator> pending, previous;
-    std::forward_list<DepthGuard> levels;
     for (const Clause& clause : query.clauses()) {
       if (clause.has_conjunction() && !pending && !all.clauses.empty()) pending = clause.conjunction();
       if (!clause.has_query()) {
@@ -108,9 +103,6 @@ class QueryStringCompiler {
         continue;
       }
       if (std::exchange(previous, between) != between) {
-        if (++regroupings_ > kMaxDepth)
-          reject_argument("the query changes between AND and OR more than [" + std::to_string(kMaxDepth) + "] times");
-        levels.emplace_front("the query");
         WeightPtr before = std::move(all).join(compiler_);
         all = {{}, between};
         all.add(occur_of(between), std::move(before));
@@ -122,7 +114,6 @@ class QueryStringCompiler {
   }
 
   Compiler& compiler_;
-  int regroupings_ = 0;  // each makes the weights one level deeper
 };
 
 // Returns the query on this field, with normalized values. analyzer: null if the values stay as they are.
@@ -185,9 +176,6 @@ TextClauses one_field_clauses(Compiler& compiler, const v1::EachFieldQuery& quer
 }  // namespace
 
 WeightPtr compile_query_string(Compiler& compiler, const v1::QueryStringQuery& query, float boost) {
-  constexpr int kMaxQueryStringLevels = kMaxDepth + kMaxDepth / 2;  // parentheses add levels too
-  if (query_string_levels(query) > kMaxQueryStringLevels)
-    reject_argument("the query changes between AND and OR more than [" + std::to_string(kMaxDepth) + "] times");
   const std::string& minimum = query.minimum_should_match();
   return QueryStringCompiler(compiler).group(query, boost, !minimum.empty()).join(compiler, minimum);
 }
