@@ -27,7 +27,7 @@ final class LogReplay {
         this.writes = writes;
     }
 
-    /** Also makes the operations searchable. On a full disk that happens later. Nothing may be appended meanwhile. */
+    /** Also refreshes, unless the disk or the memory is full. Nothing may be appended meanwhile. */
     void run() {
         long first = opened.engine().stats().getMaxSeqNo() + 1;
         next = first;
@@ -43,10 +43,11 @@ final class LogReplay {
         try {
             opened.engine().refresh();
         } catch (SearchException e) {
-            if (e.code() != ErrorCode.DISK_FULL) {
+            if (e.code() != ErrorCode.DISK_FULL && e.code() != ErrorCode.CIRCUIT_BREAKING) {
                 throw e;
             }
             LOG.warn("primary starts without a refresh: {}", e.getMessage());
+            opened.maintenance().written(); // the scheduler repeats the refresh
         }
     }
 

@@ -6,6 +6,7 @@ import io.diagon.engine.EngineSearcher;
 import io.diagon.engine.EngineView;
 import io.diagon.engine.ShardEngine;
 import io.diagon.engine.ViewTransfer;
+import io.diagon.error.SearchException;
 import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.search.ShardSearchResponse;
@@ -24,6 +25,7 @@ import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -34,6 +36,7 @@ public final class FakeEngine implements ShardEngine {
     private final AtomicInteger waitingSegments = new AtomicInteger();
     private final AtomicInteger searches = new AtomicInteger();
     private final AtomicInteger openSearchers = new AtomicInteger();
+    private final AtomicReference<@Nullable SearchException> nextRefreshFailure = new AtomicReference<>();
     private volatile CountDownLatch entered = new CountDownLatch(0);
     private volatile CountDownLatch gate = new CountDownLatch(0);
 
@@ -46,6 +49,10 @@ public final class FakeEngine implements ShardEngine {
 
     public void release() {
         gate.countDown();
+    }
+
+    public void failNextRefresh(SearchException failure) {
+        nextRefreshFailure.set(failure);
     }
 
     public void refreshed() {
@@ -89,6 +96,10 @@ public final class FakeEngine implements ShardEngine {
 
     @Override
     public boolean refresh() {
+        SearchException failure = nextRefreshFailure.getAndSet(null);
+        if (failure != null) {
+            throw failure;
+        }
         return false;
     }
 

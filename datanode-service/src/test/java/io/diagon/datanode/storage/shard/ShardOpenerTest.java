@@ -3,6 +3,8 @@ package io.diagon.datanode.storage.shard;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.cluster.ShardKey;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.shard.CorruptionMarker;
 import java.nio.file.Path;
@@ -10,6 +12,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ShardOpenerTest {
+    @Test
+    void aPrimaryStartsWithoutMemoryForItsRefresh(@TempDir Path data) {
+        FakeEngine engine = new FakeEngine();
+        engine.failNextRefresh(new SearchException(ErrorCode.CIRCUIT_BREAKING, "memory is exhausted"));
+
+        IndexShard shard = OpenShards.open(data, OpenShards.id(0), engine);
+
+        assertThat(shard.state()).isEqualTo(ShardState.STARTED);
+        assertThat(shard.maintenance().refreshDue()).isTrue();
+    }
+
     @Test
     void markerThatIsRemovedDuringAnAttemptDoesNotReturn(@TempDir Path data) {
         ShardId id = OpenShards.id(0);
