@@ -45,7 +45,7 @@ public final class OpenSearchMetrics {
 
     private void addShards(Samples node) {
         OpenSearchShardMetrics.add(
-                node, "indices_", statistics.recent(sources.shards().all()));
+                node, "indices_", statistics.recent(sources.shards().all()).toList());
         node.gauge(
                 "indices_requestcache_evictions_count",
                 "answers dropped from the request cache",

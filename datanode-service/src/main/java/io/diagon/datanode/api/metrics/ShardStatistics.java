@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.ToLongFunction;
+import java.util.stream.Stream;
 
 /** Statistics of the shards on this node. */
 public final class ShardStatistics {
@@ -28,18 +29,18 @@ public final class ShardStatistics {
         this.cache = cache;
     }
 
-    /** Current statistics, from a call into each engine. */
-    public List<ShardStats> now(Collection<IndexShard> shards) {
+    /** Current statistics. The stream calls each engine when it reaches the shard. */
+    public Stream<ShardStats> now(Collection<IndexShard> shards) {
         return of(
                 shards, shard -> shard.engine().stats(), shard -> shard.store().metadataBytes(shard.key()));
     }
 
     /** Statistics that are about a second old. Does not wait. */
-    public List<ShardStats> recent(Collection<IndexShard> shards) {
+    public Stream<ShardStats> recent(Collection<IndexShard> shards) {
         return of(shards, IndexShard::recentStats, _ -> 0);
     }
 
-    private List<ShardStats> of(
+    private Stream<ShardStats> of(
             Collection<IndexShard> shards,
             Function<IndexShard, EngineStats> engine,
             ToLongFunction<IndexShard> metadataBytes) {
@@ -47,8 +48,7 @@ public final class ShardStatistics {
         return shards.stream()
                 .map(shard -> of(shard, engine, cached.getOrDefault(shard, 0L))
                         .setMetadataBytes(metadataBytes.applyAsLong(shard))
-                        .build())
-                .toList();
+                        .build());
     }
 
     private ShardStats.Builder of(IndexShard shard, Function<IndexShard, EngineStats> stats, long cachedBytes) {

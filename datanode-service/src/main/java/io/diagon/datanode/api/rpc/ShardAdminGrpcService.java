@@ -4,6 +4,7 @@ import io.diagon.cluster.ShardKey;
 import io.diagon.datanode.api.metrics.NodeStatistics;
 import io.diagon.datanode.api.metrics.ShardStatistics;
 import io.diagon.datanode.api.search.RequestCache;
+import io.diagon.datanode.base.admission.ResponseMemory;
 import io.diagon.datanode.base.admission.ThreadPools;
 import io.diagon.datanode.base.admission.WorkerPool;
 import io.diagon.datanode.lifecycle.replication.PrimaryGroup;
@@ -25,6 +26,7 @@ import io.diagon.protocol.shard.AnalyzeResponse;
 import io.diagon.protocol.shard.AwaitMappingsRequest;
 import io.diagon.protocol.shard.CheckDefinitionRequest;
 import io.diagon.protocol.shard.CheckDefinitionResponse;
+import io.diagon.protocol.shard.EngineStats;
 import io.diagon.protocol.shard.ForceMergeRequest;
 import io.diagon.protocol.shard.NodeAnalyzeRequest;
 import io.diagon.protocol.shard.NodeSamples;
@@ -52,6 +54,9 @@ import java.util.function.Supplier;
  */
 public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdminServiceImplBase {
     private static final long COPIES_TIMEOUT_MILLIS = 60_000;
+    /** The heap of the statistics of one field in one shard. */
+    private static final long FIELD_BYTES = 64;
+
     private static final Duration MAPPING_TIMEOUT = Duration.ofSeconds(25);
 
     private final ShardRegistry shards;
@@ -226,13 +231,13 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
     @Override
     public void stats(NodeStatsRequest request, StreamObserver<NodeStats> observer) {
         Calls.answerLater(observer, adminMemory, request, FairShare.NO_USER, memory -> {
-            NodeStats stats = statsOf(request);
+            NodeStats stats = statsOf(request, memory);
             memory.add(2L * stats.getSerializedSize(), "<statistics>");
             return CompletableFuture.completedFuture(stats);
         });
     }
 
-    private NodeStats statsOf(NodeStatsRequest request) {
+    private NodeStats statsOf(NodeStatsRequest request, ResponseMemory memory) {
         NodeStats.Builder stats = NodeStats.newBuilder();
         if (request.getOnlyWorkloads()) {
             return stats.addAllWorkloads(nodeStatistics.workloads()).build();
@@ -242,7 +247,11 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
                     .build();
         }
         Collection<IndexShard> asked = asked(request);
-        stats.addAllShards(request.getRecent() ? shardStatistics.recent(asked) : shardStatistics.now(asked));
+        (request.getRecent() ? shardStatistics.recent(asked) : shardStatistics.now(asked)).forEach(shard -> {
+            EngineStats engine = shard.getEngine();
+            memory.add(FIELD_BYTES * (engine.getCompletionCount() + engine.getFielddataCount()), "<statistics>");
+            stats.addShards(shard);
+        });
         if (request.getWithNode()) {
             stats.setHost(nodeStatistics.host()).addAllCorruptionMarkers(nodeStatistics.corruptionMarkers());
             nodeStatistics.uncleanShutdown().ifPresent(stats::setUncleanShutdown);

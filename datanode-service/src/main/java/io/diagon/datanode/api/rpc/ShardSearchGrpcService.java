@@ -10,6 +10,7 @@ import io.diagon.datanode.storage.shard.ShardRegistry;
 import io.diagon.engine.Cancellation;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
+import io.diagon.memory.FairShare;
 import io.diagon.memory.Ledger;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.protocol.node.CloseReadersRequest;
@@ -31,6 +32,7 @@ import io.diagon.protocol.node.ShardTarget;
 import io.diagon.protocol.node.SlowLogEntries;
 import io.grpc.stub.StreamObserver;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Search requests from coordinators. */
@@ -126,7 +128,7 @@ public final class ShardSearchGrpcService extends ShardSearchServiceGrpc.ShardSe
 
     @Override
     public void listReaders(ListReadersRequest request, StreamObserver<ListReadersResponse> observer) {
-        Calls.answer(observer, () -> {
+        Calls.answerLater(observer, breaker, request, FairShare.NO_USER, memory -> {
             Set<String> withSegments = Set.copyOf(request.getWithSegmentsList());
             ListReadersResponse.Builder response =
                     ListReadersResponse.newBuilder().addAllReaders(readers.pointsInTime());
@@ -135,8 +137,9 @@ public final class ShardSearchGrpcService extends ShardSearchServiceGrpc.ShardSe
                     reader.addAllSegments(ShardStatistics.withNestedDocuments(readers.segments(reader.getReaderId()))
                             .getSearchableSegmentsList());
                 }
+                memory.add(2L * reader.build().getSerializedSize(), "<readers>");
             }
-            return response.build();
+            return CompletableFuture.completedFuture(response.build());
         });
     }
 

@@ -63,7 +63,7 @@ public final class OpenReaders {
     private final FairShare scrolls;
     private final FairShare pointsInTime;
 
-    /** Pays for the positions of scrolls, whose sort values may have any size. */
+    /** Pays for the sort values of scrolls and the alias filters of points in time, which may have any size. */
     private final RequestBreaker positions =
             new RequestBreaker(() -> Runtime.getRuntime().maxMemory() / 16);
 
@@ -175,6 +175,13 @@ public final class OpenReaders {
         }
         RequestMemory memory = positions.open(user);
         memory.onClose(() -> share.release(user, 1));
+        try {
+            memory.add(request.getPointInTime().size(), "<point_in_time>");
+        } catch (SearchException refused) {
+            memory.close();
+            lease.close();
+            throw refused;
+        }
         String id = UUID.randomUUID().toString();
         readers.put(
                 id,

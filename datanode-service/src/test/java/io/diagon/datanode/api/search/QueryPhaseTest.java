@@ -87,6 +87,22 @@ class QueryPhaseTest {
     }
 
     @Test
+    void aPointInTimePaysForItsFilters() {
+        ByteString filters = ByteString.copyFrom(new byte[1 << 20]);
+        while (filters.size() <= Runtime.getRuntime().maxMemory() / 16) {
+            filters = filters.concat(filters); // shares its bytes
+        }
+        OpenReadersRequest request =
+                OpenReadersRequest.newBuilder().setPointInTime(filters).build();
+
+        for (int attempt = 0; attempt < 3; attempt++) {
+            assertThatThrownBy(() -> readers.open(shards.get(SHARD), 0, request))
+                    .hasMessageContaining("<point_in_time>");
+        }
+        assertThat(engine.openSearchers()).isZero();
+    }
+
+    @Test
     void fullQueueRejectsSearches() throws Exception {
         CompletableFuture<ShardResult> blocking = blockTheOnlyThread();
         CompletableFuture<ShardResult> queued = CompletableFuture.supplyAsync(() -> query(request(10, 2)));
