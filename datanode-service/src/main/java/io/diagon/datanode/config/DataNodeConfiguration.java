@@ -7,7 +7,6 @@ import io.diagon.datanode.lifecycle.shutdown.ShutdownReason;
 import io.diagon.datanode.storage.shard.EngineProvider;
 import io.diagon.datanode.storage.shard.MemoryEngines;
 import io.diagon.datanode.storage.shard.NativeEngines;
-import io.diagon.engine.NativeShardEngine;
 import io.diagon.engine.NativeTexts;
 import io.diagon.kubernetes.DynamicSettings;
 import io.diagon.memory.HeapGuard;
@@ -55,7 +54,9 @@ class DataNodeConfiguration {
             case NATIVE ->
                 NativeEngines.load(
                         properties.limits().nativeMemoryBytes(),
-                        properties.nativeMemory().processLimit(0),
+                        properties
+                                .nativeMemory()
+                                .processLimit(properties.worker().reservedBytes()),
                         properties.limits().searchThreads());
             case MEMORY -> new MemoryEngines();
         };
@@ -96,11 +97,6 @@ class DataNodeConfiguration {
         new WorkerMetrics(workers).bindTo(meters);
         HeapGuard.enable();
         workers.limitMemory(properties.nativeMemory().processLimit(0) / 9 * 10); // that limit is 90 % of all
-        if (properties.engine() == DataNodeProperties.Engine.NATIVE) {
-            workers.onMemoryChange(bytes -> NativeShardEngine.limitMemory(
-                    properties.limits().nativeMemoryBytes(),
-                    properties.nativeMemory().processLimit(bytes)));
-        }
     }
 
     @Bean

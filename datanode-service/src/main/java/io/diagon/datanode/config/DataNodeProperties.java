@@ -113,7 +113,7 @@ public record DataNodeProperties(
      * @param limitBytes 0: half of the memory that the heap leaves of the machine or container; the other half is for
      *     mapped files
      * @param processLimitBytes the resident memory at which the engine refuses large requests; 0: 90 % of the machine
-     *     or container. The running workers take their memory from it
+     *     or container. The shared worker takes its memory from it, also before it runs
      */
     public record NativeMemory(
             @DefaultValue("0") long limitBytes,
@@ -133,6 +133,14 @@ public record DataNodeProperties(
     public record Worker(
             @DefaultValue("true") boolean enabled,
             @DefaultValue("0") DataSize heap) {
+        /** The classes, compiled code and stacks of a worker. */
+        private static final long BYTES_BESIDE_HEAP = 96 << 20;
+
+        /** For the shared worker. That of blamed owners only gets memory that is free. */
+        long reservedBytes() {
+            return enabled ? heapBytes() + BYTES_BESIDE_HEAP : 0;
+        }
+
         long heapBytes() {
             return heap.toBytes() > 0
                     ? heap.toBytes()

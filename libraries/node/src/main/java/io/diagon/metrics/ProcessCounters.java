@@ -1,5 +1,6 @@
 package io.diagon.metrics;
 
+import io.diagon.memory.MemoryProbe;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.protocol.shard.JvmAndHost;
 import java.io.IOException;

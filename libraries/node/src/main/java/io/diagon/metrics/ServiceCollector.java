@@ -3,6 +3,7 @@ package io.diagon.metrics;
 import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import io.diagon.cluster.BuildVersion;
+import io.diagon.memory.MemoryProbe;
 import io.diagon.protocol.shard.WorkloadUsage;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.registry.PrometheusRegistry;

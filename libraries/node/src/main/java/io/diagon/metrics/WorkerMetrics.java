@@ -1,5 +1,6 @@
 package io.diagon.metrics;
 
+import io.diagon.memory.MemoryProbe;
 import io.diagon.worker.Supervisor;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;

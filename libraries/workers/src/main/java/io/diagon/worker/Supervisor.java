@@ -7,6 +7,7 @@ import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
 import io.diagon.memory.FairShare;
 import io.diagon.memory.Ledger;
+import io.diagon.memory.MemoryProbe;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.LongConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -44,9 +44,6 @@ public final class Supervisor implements AutoCloseable {
     /** Each call has a thread in the worker. */
     private static final int MAX_CALLS = 640;
 
-    /** The classes, compiled code and stacks of a worker. */
-    private static final long BYTES_BESIDE_HEAP = 96 << 20;
-
     private final String name;
     private final WorkerCommand command;
     private final Slot shared;
@@ -60,7 +57,6 @@ public final class Supervisor implements AutoCloseable {
     private @Nullable Path directory;
     private int starts;
     private boolean keepsReady;
-    private LongConsumer memoryListener = _ -> {};
 
     /**
      * No process starts before the first call, or {@link #keepReady}.
@@ -73,19 +69,6 @@ public final class Supervisor implements AutoCloseable {
         this.command = command;
         this.shared = new Slot(heapBytes);
         this.quarantine = new Slot(quarantineHeapBytes);
-    }
-
-    /** The listener gets the bytes that the running workers may take, whenever one starts or ends. */
-    public synchronized void onMemoryChange(LongConsumer listener) {
-        memoryListener = listener;
-        reportMemory();
-    }
-
-    private void reportMemory() {
-        memoryListener.accept(Stream.of(shared, quarantine)
-                .filter(slot -> slot.worker != null)
-                .mapToLong(slot -> slot.heapBytes + BYTES_BESIDE_HEAP)
-                .sum());
     }
 
     /** Starts the shared worker now, and again after each end. Does not wait for it. */
@@ -177,9 +160,9 @@ public final class Supervisor implements AutoCloseable {
                 () -> {
                     List<WorkerProcess> running = workers();
                     long own =
-                            WorkerProcess.anonymousBytes(ProcessHandle.current().pid());
+                            MemoryProbe.anonymousBytes(ProcessHandle.current().pid());
                     long ofWorkers = running.stream()
-                            .mapToLong(worker -> WorkerProcess.anonymousBytes(worker.pid()))
+                            .mapToLong(worker -> MemoryProbe.anonymousBytes(worker.pid()))
                             .sum();
                     if (!running.isEmpty() && own + ofWorkers > MAX_MEMORY_SHARE * totalBytes) {
                         LOG.warn("the node and its workers exhaust their memory [{} + {} bytes]", own, ofWorkers);
@@ -262,7 +245,6 @@ public final class Supervisor implements AutoCloseable {
                             ErrorCode.WORKER_UNAVAILABLE, "a worker cannot start [" + name + "]: " + failure, failure);
                 }
                 worker = current;
-                reportMemory();
             }
             return current;
         }
@@ -300,7 +282,6 @@ public final class Supervisor implements AutoCloseable {
             worker = null;
             if (current != null) {
                 current.destroy();
-                reportMemory();
             }
         }
     }

@@ -1,13 +1,10 @@
 package io.diagon.worker;
 
-import com.google.common.base.CharMatcher;
 import com.google.common.util.concurrent.Uninterruptibles;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.BlockingDeque;
@@ -17,7 +14,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -159,18 +155,6 @@ public final class WorkerProcess {
                 .join();
         process.toHandle().destroyForcibly();
         awaitExit();
-    }
-
-    /** The resident memory of a process without its mapped files; 0 if it has ended. */
-    static long anonymousBytes(long pid) {
-        try (Stream<String> lines = Files.lines(Path.of("/proc/" + pid + "/status"))) {
-            return lines.filter(line -> line.startsWith("RssAnon:"))
-                    .mapToLong(
-                            line -> Long.parseLong(CharMatcher.inRange('0', '9').retainFrom(line)) << 10)
-                    .sum();
-        } catch (IOException | UncheckedIOException ended) {
-            return 0;
-        }
     }
 
     /** After a socket has failed: whether the end of the process is the cause. */

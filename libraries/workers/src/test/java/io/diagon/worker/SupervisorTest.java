@@ -9,6 +9,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
 import io.diagon.memory.Ledger;
+import io.diagon.memory.MemoryProbe;
 import io.diagon.testing.Poll;
 import io.diagon.testing.Repository;
 import java.io.IOException;
@@ -164,7 +165,7 @@ class SupervisorTest {
                 .as("nice")
                 .isEqualTo("10");
         supervisor.limitMemory(
-                2 * WorkerProcess.anonymousBytes(ProcessHandle.current().pid()) + (128 << 20));
+                2 * MemoryProbe.anonymousBytes(ProcessHandle.current().pid()) + (128 << 20));
         WorkerCall call = callOf("sender", LONG);
         call.forbidRepeat();
 

@@ -1,4 +1,4 @@
-package io.diagon.metrics;
+package io.diagon.memory;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,7 +12,7 @@ import java.util.OptionalLong;
  * Reads the memory figures that Linux reports in files: the limit and working set of the container, and the memory
  * areas that the process has mapped. A figure that is not available is empty. Thread-safe.
  */
-final class MemoryProbe {
+public final class MemoryProbe {
     /** cgroup v1 reports a number near 2^63 if there is no limit. */
     private static final long UNLIMITED = Long.MAX_VALUE / 2;
     /** The kernel lists all areas to count them, and blocks mmap calls of the process meanwhile. */
@@ -35,7 +35,7 @@ final class MemoryProbe {
      * @param cgroup the mount point of the control groups, of version 1 or 2
      * @param proc the mount point of the process file system
      */
-    MemoryProbe(Path cgroup, Path proc) {
+    public MemoryProbe(Path cgroup, Path proc) {
         boolean v2 = Files.exists(cgroup.resolve("memory.current"));
         Path v1 = cgroup.resolve("memory");
         this.memoryUsed = v2 ? cgroup.resolve("memory.current") : v1.resolve("memory.usage_in_bytes");
@@ -47,13 +47,18 @@ final class MemoryProbe {
     }
 
     /** The resident memory of this process. */
-    static OptionalLong residentBytes() {
+    public static OptionalLong residentBytes() {
         OptionalLong kibibytes = readNumber(Path.of("/proc/self/status"), "VmRSS");
         return kibibytes.isEmpty() ? kibibytes : OptionalLong.of(kibibytes.getAsLong() * 1024);
     }
 
+    /** The resident memory of a process without its mapped files; 0 if it has ended. */
+    public static long anonymousBytes(long pid) {
+        return readNumber(Path.of("/proc/" + pid + "/status"), "RssAnon").orElse(0) * 1024;
+    }
+
     /** The memory of the container without inactive file pages, which the kernel reclaims first. */
-    OptionalLong workingSetBytes() {
+    public OptionalLong workingSetBytes() {
         OptionalLong used = readNumber(memoryUsed);
         return used.isEmpty()
                 ? used
@@ -62,13 +67,14 @@ final class MemoryProbe {
                         used.getAsLong() - readNumber(memoryStat, inactiveFile).orElse(0)));
     }
 
-    OptionalLong limitBytes() {
+    /** Of the container; empty if it has none. */
+    public OptionalLong limitBytes() {
         OptionalLong bytes = readNumber(memoryLimit);
         return bytes.isPresent() && bytes.getAsLong() < UNLIMITED ? bytes : OptionalLong.empty();
     }
 
     /** The number of mapped memory areas. An engine that maps its files may reach {@link #maxMemoryMaps}. */
-    synchronized OptionalLong memoryMaps() {
+    public synchronized OptionalLong memoryMaps() {
         long now = System.nanoTime();
         if (memoryMaps.isEmpty() || now - countedNanos > AREAS_CACHE_NANOS) {
             memoryMaps = countLines(maps);
@@ -77,7 +83,8 @@ final class MemoryProbe {
         return memoryMaps;
     }
 
-    OptionalLong maxMemoryMaps() {
+    /** The limit of the kernel, {@code vm.max_map_count}. */
+    public OptionalLong maxMemoryMaps() {
         return readNumber(maxMapCount);
     }
 

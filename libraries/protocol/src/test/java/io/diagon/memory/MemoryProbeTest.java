@@ -1,4 +1,4 @@
-package io.diagon.metrics;
+package io.diagon.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
