@@ -46,11 +46,13 @@ using namespace diagon::v1;  // NOLINT: the protobuf messages
 using diagon::AllocationGuard;
 using diagon::Error;
 using diagon::ErrorCode;
+using diagon::MemoryOwner;
 
 thread_local std::string last_error;
 
 // Maps handles to objects. A handle is a slot (low 32 bits) and how often the slot was used (high 32 bits), so that a
-// closed handle never becomes valid again. Thread-safe.
+// closed handle never becomes valid again. A call works for the MemoryOwner of its handle, and passes it on to the
+// handles that it opens. Thread-safe.
 template <typename T>
 class HandleTable {
  public:
@@ -68,12 +70,15 @@ class HandleTable {
       free_.pop_back();
     }
     slots_[slot].object = std::move(object);
+    slots_[slot].owner = MemoryOwner::current;
     return static_cast<uint64_t>(++slots_[slot].uses) << 32 | slot;
   }
 
   std::shared_ptr<T> get(uint64_t handle) const {
     std::lock_guard lock(mutex_);
-    return slots_[check(handle)].object;
+    const Slot& slot = slots_[check(handle)];
+    if (slot.owner != nullptr) MemoryOwner::current = slot.owner;
+    return slot.object;
   }
 
   // Closes the handle. The object is destroyed when the last running call that uses it ends.
@@ -92,6 +97,7 @@ class HandleTable {
  private:
   struct Slot {
     std::shared_ptr<T> object;
+    MemoryOwner* owner = nullptr;
     uint32_t uses = 0;
   };
 
@@ -165,6 +171,10 @@ void set_last_error(const char* message) noexcept {
 template <typename F>
 int32_t guarded_without_pin(F&& body) noexcept {
   ensure_signal_stack();
+  const struct OuterOwner {
+    MemoryOwner* owner = MemoryOwner::current;
+    ~OuterOwner() { MemoryOwner::current = owner; }
+  } outer;
   try {
     const diagon::AnalysisScope scope;
     body();
@@ -214,7 +224,9 @@ int32_t guarded_read(F&& body, const volatile int32_t* cancelled = nullptr) noex
 
 // A replay needs no admission, because the node has held its operations before.
 void admit(const WriteBatch& batch) {
-  if (batch.origin() == PRIMARY) AllocationGuard::admit_growth();
+  if (batch.origin() != PRIMARY) return;
+  MemoryOwner::current->admit(diagon::MemoryCategory::kWriteBuffers, 0);
+  AllocationGuard::admit_growth();
 }
 
 template <typename Message>
@@ -279,6 +291,7 @@ int32_t diagon_shard_open(const uint8_t* path, int64_t path_length, const uint8_
                           diagon_shard* out) noexcept {
   return guarded([&] {
     const auto decoded = decode<ShardConfig>(config, config_length);
+    MemoryOwner::current = &MemoryOwner::of(decoded.owner(), decoded.index_name());
     decoded.committed() ? AllocationGuard::admit_call() : AllocationGuard::admit_growth();
     auto shard = [&] {
       const AllocationGuard guard(decoded.committed() ? AllocationGuard::Work::kEssential
@@ -444,9 +457,10 @@ int32_t diagon_shard_needs_prepare(diagon_shard shard, int32_t* out) noexcept {
 int32_t diagon_shard_prepare(diagon_shard shard, const uint8_t* batch, int64_t batch_length,
                              diagon_prepared* out) noexcept {
   return guarded([&] {
+    const auto target = shards().get(shard);
     auto writes = decode<WriteBatch>(batch, batch_length);
     admit(writes);
-    *out = prepared_batches().add(shards().get(shard)->prepare(std::move(writes), diagon::index_percolator_query));
+    *out = prepared_batches().add(target->prepare(std::move(writes), diagon::index_percolator_query));
   });
 }
 
@@ -663,7 +677,9 @@ void diagon_set_scheduler(diagon_group_source group, diagon_await_turn await_tur
   diagon::scheduler::set(group, await_turn);
 }
 
-int64_t diagon_group_bytes(int64_t key) noexcept { return diagon::GroupMemory::bytes_of(key); }
+int64_t diagon_group_bytes(int64_t key) noexcept {
+  return diagon::GroupMemory::bytes_of(key) + static_cast<int64_t>(MemoryOwner::bytes_of(key));
+}
 
 void diagon_search_threads(int32_t threads) noexcept {
   diagon::slice_settings().max_threads = static_cast<uint32_t>(std::max(threads, 1));

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/allocation_guard.h"
 #include "base/error.h"
 #include "base/text_library.h"
 
@@ -56,7 +57,9 @@ const Analyzer* AnalyzerRegistry::lookup(const Key& key) const {
   name.set_collation(std::get<3>(key));
   name.set_min_prefix(std::get<4>(key));
   name.set_max_prefix(std::get<5>(key));
+  const uint64_t before = thread_allocated_bytes();
   std::optional<NativeChain> chain = NativeChain::of(name, settings_);
+  const uint64_t bytes = thread_allocated_bytes() - before;
   Analyzer::Description description;
   description.set_position_increment_gap(kPositionIncrementGap);
   if (!chain) {
@@ -70,6 +73,7 @@ const Analyzer* AnalyzerRegistry::lookup(const Key& key) const {
     description = response.description();
   }
   std::lock_guard lock(mutex_);
+  held_.add(bytes);
   // Another thread may have added the analyzer meanwhile. Its entry stays, because callers hold pointers to it.
   return &analyzers_.try_emplace(key, *this, name, description, std::move(chain)).first->second;
 }

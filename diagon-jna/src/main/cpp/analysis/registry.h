@@ -8,6 +8,7 @@
 #include <tuple>
 
 #include "analysis/analyzer.h"
+#include "base/memory.h"
 #include "diagon/v1/mapping.pb.h"
 
 namespace diagon {
@@ -48,6 +49,7 @@ class AnalyzerRegistry {
   mutable std::atomic<uint64_t> handle_{0};
   mutable std::mutex mutex_;  // never held during a call of the library, because event loops take it
   mutable std::map<Key, Analyzer> analyzers_;
+  mutable TrackedMemory held_{MemoryCategory::kShards};  // each analyzer copies its stop words
 };
 
 }  // namespace diagon

@@ -123,6 +123,8 @@ void AllocationGuard::admit_call() {
   admit_small(true, next_check);
 }
 
+bool AllocationGuard::is_in_request() noexcept { return is_guarded && guarded_work == Work::kRequest; }
+
 bool AllocationGuard::reclaim(uint64_t wanted) noexcept { return is_guarded && open_group_memory().reclaim(wanted); }
 
 void AllocationGuard::check_revoked() {
@@ -142,7 +144,7 @@ static constexpr size_t kHugePage = size_t{2} << 20;
 // The allocator maps each large array anew. In a virtual machine, the faults of its small pages took 1.5 ms for each
 // MB. The price of huge pages is up to one of them that an array has reserved and does not use.
 [[gnu::noinline]] static void* allocate_large(size_t size) noexcept {
-  if (!diagon::is_guarded || diagon::guarded_work != diagon::Work::kRequest) return std::malloc(size);
+  if (!diagon::AllocationGuard::is_in_request()) return std::malloc(size);
   void* memory = nullptr;
   if (posix_memalign(&memory, kHugePage, size) != 0) return nullptr;
   madvise(memory, size, MADV_HUGEPAGE);

@@ -49,6 +49,9 @@ class AllocationGuard {
   static void admit_growth();
   static void admit_call();
 
+  // Whether the outermost guard of this thread is that of a request.
+  static bool is_in_request() noexcept;
+
   // See GroupMemory::reclaim. Returns false outside of a guard.
   static bool reclaim(uint64_t wanted) noexcept;
   // Throws std::bad_alloc if another group has reclaimed the memory of this thread.

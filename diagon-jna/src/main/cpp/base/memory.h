@@ -1,13 +1,15 @@
 #pragma once
 
+#include <atomic>
 #include <cstdint>
+#include <string_view>
 
 namespace diagon {
 
 // What native memory is used for. Mapped files are not tracked: the operating system reclaims their pages when memory
-// is short.
-enum class MemoryCategory : uint32_t { kWriteBuffers, kMerges, kRequests, kOrdinals, kQueryCache };
-inline constexpr uint32_t kMemoryCategories = 5;
+// is short. kOrdinals is all that searches derive from segments. kShards is mappings, open segments and deletions.
+enum class MemoryCategory : uint32_t { kWriteBuffers, kMerges, kRequests, kOrdinals, kQueryCache, kShards };
+inline constexpr uint32_t kMemoryCategories = 6;
 
 // The tracked native memory of this process. Thread-safe.
 namespace native_memory {
@@ -20,7 +22,27 @@ uint64_t limit() noexcept;
 bool write_buffers_are_full() noexcept;
 }  // namespace native_memory
 
-// The tracked memory of one owner. The destructor gives it back. Not thread-safe.
+// An index, as a part of the workload group or user that owns it. It pays for the memory that its shards keep between
+// calls: kWriteBuffers, kOrdinals and kShards. Thread-safe, and never destroyed.
+class MemoryOwner {
+ public:
+  static MemoryOwner& of(int64_t group, std::string_view index);
+  static uint64_t bytes_of(int64_t group) noexcept;
+  // Of the shard on which this thread works, or null.
+  static inline thread_local MemoryOwner* current = nullptr;
+
+  // Throws std::bad_alloc if the group would hold more than four times what all shards leave of the limit, or the index
+  // four times what is left to its group. For kOrdinals the index gets only twice, so that readers stop no writes.
+  void admit(MemoryCategory category, uint64_t wanted) const;
+  // A negative difference wraps around.
+  void add(uint64_t bytes) noexcept;
+
+ private:
+  std::atomic<uint64_t> bytes_{0};
+  std::atomic<uint64_t>* of_group_ = nullptr;
+};
+
+// The tracked memory of one object. The destructor gives it back. Not thread-safe.
 class TrackedMemory {
  public:
   explicit TrackedMemory(MemoryCategory category) noexcept : category_(category) {}
@@ -28,13 +50,15 @@ class TrackedMemory {
   TrackedMemory(const TrackedMemory&) = delete;
   TrackedMemory& operator=(const TrackedMemory&) = delete;
 
-  // Sets how many bytes the owner uses now.
-  void set(uint64_t bytes) noexcept;
-  void add(uint64_t bytes) noexcept { set(bytes_ + bytes); }
+  // Sets how many bytes the object uses now. Within the AllocationGuard of a request, growth needs the admission of the
+  // MemoryOwner, and changes nothing without it. All other work only counts.
+  void set(uint64_t bytes);
+  void add(uint64_t bytes) { set(bytes_ + bytes); }
   uint64_t bytes() const noexcept { return bytes_; }
 
  private:
   MemoryCategory category_;
+  MemoryOwner* owner_ = nullptr;
   uint64_t bytes_ = 0;
 };
 

@@ -81,6 +81,7 @@ Schema::Schema(v1::IndexMapping mapping, std::shared_ptr<const AnalyzerRegistry>
     : mapping_(std::move(mapping)), analyzers_(std::move(analyzers)) {
   // Each analyzer copies its stop words, so a small definition may be large here.
   const AllocationGuard guard(AllocationGuard::Work::kBackground);
+  const uint64_t before = thread_allocated_bytes();
   ObjectDef root;
   if (mapping_.dynamic() != v1::DYNAMIC_UNSPECIFIED) root.dynamic = mapping_.dynamic();
   root.enabled = !mapping_.has_enabled() || mapping_.enabled();
@@ -103,6 +104,7 @@ Schema::Schema(v1::IndexMapping mapping, std::shared_ptr<const AnalyzerRegistry>
   field_count_ += objects_.size() - 1;
   find_members();
   find_stored_paths();
+  held_.set(thread_allocated_bytes() - before + mapping_.ByteSizeLong());
 } catch (const std::bad_alloc&) {
   throw Error(ErrorCode::kCircuitBreaking, kMemoryExhausted);
 }

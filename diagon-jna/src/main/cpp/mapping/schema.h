@@ -12,6 +12,7 @@
 #include <vector>
 
 #include "analysis/registry.h"
+#include "base/memory.h"
 #include "columns/column.h"
 #include "diagon/v1/mapping.pb.h"
 #include "diagon/v1/shard.pb.h"
@@ -282,6 +283,7 @@ class Schema {
   std::map<std::string, NestedDef, std::less<>> nested_;
   std::map<std::string, std::string, std::less<>> aliases_;
   std::unordered_map<std::string_view, const FieldDef*> by_name_;  // fields and aliases
+  TrackedMemory held_{MemoryCategory::kShards};
   static inline std::atomic<uint64_t> last_id_{0};
   uint64_t id_ = ++last_id_;
 };

@@ -68,8 +68,8 @@ void PostingsCursor::positions(std::vector<uint32_t>& positions) {
 
 const std::vector<InvertedField::DocLength>& InvertedField::lengths(uint32_t max_doc) const {
   std::call_once(has_lengths_, [&] {
-    lengths_.assign(max_doc, {});
     lengths_memory_.set(max_doc * sizeof(DocLength));
+    lengths_.assign(max_doc, {});
     for (auto term = terms(); term->next();) {
       PostingsCursor cursor(list(term->postings()));
       for (uint32_t doc = cursor.next(); doc < max_doc; doc = cursor.next()) {

@@ -13,6 +13,7 @@
 #include "analysis/library_tokens.h"
 #include "base/allocation_guard.h"
 #include "base/cancellation.h"
+#include "base/memory.h"
 #include "base/scheduler.h"
 #include "search/usage.h"
 
@@ -78,7 +79,7 @@ class HelperThreads {
       if (search == nullptr) return false;
       threads_.reserve(threads_.size() + 1);
       threads_.push_back(std::async(std::launch::async, run, std::ref(queue_), std::move(search), first,
-                                    scheduler::group(), ::gettid(), CancellationScope::flag(),
+                                    scheduler::group(), MemoryOwner::current, ::gettid(), CancellationScope::flag(),
                                     std::make_unique<SearchingThread>()));
       return true;
     } catch (const std::exception&) {  // memory or threads are short
@@ -91,8 +92,10 @@ class HelperThreads {
 
  private:
   static SearchUsage run(SliceQueue& queue, const SliceSearch& search, const Slice& first, diagon_group group,
-                         id_t parent, const volatile int32_t* cancelled, std::unique_ptr<SearchingThread>) {
+                         MemoryOwner* owner, id_t parent, const volatile int32_t* cancelled,
+                         std::unique_ptr<SearchingThread>) {
     scheduler::adopt(group);
+    MemoryOwner::current = owner;
     const AnalysisScope scope;
     const CancellationScope cancellation(cancelled);
     const AllocationGuard guard;

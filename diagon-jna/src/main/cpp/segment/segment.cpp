@@ -53,6 +53,16 @@ std::vector<const VectorField*> SegmentCore::vectors() const {
 Segment::Segment(std::shared_ptr<const SegmentCore> core, std::shared_ptr<const BitSet> live)
     : core_(std::move(core)), live_(std::move(live)), live_count_(live_ ? live_->count() : core_->max_doc()) {}
 
+std::shared_ptr<BitSet> Segment::next_live_docs() const {
+  struct Tracked {
+    explicit Tracked(BitSet copy) : bits(std::move(copy)) { held.set(bits.word_count() * sizeof(uint64_t)); }
+    BitSet bits;
+    TrackedMemory held{MemoryCategory::kShards};
+  };
+  const auto tracked = std::make_shared<Tracked>(copy_live_docs());
+  return {tracked, &tracked->bits};
+}
+
 std::optional<uint32_t> Segment::find_id(std::string_view id) const { return core_->stored().ids().find(IdKey(id)); }
 
 std::optional<uint32_t> Segment::find_live(const IdKey& id) const {

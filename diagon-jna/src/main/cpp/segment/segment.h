@@ -81,6 +81,8 @@ class Segment final : public SegmentReader {
   // The new core has the same content in another place.
   void replace_core(std::shared_ptr<const SegmentCore> core) noexcept { core_ = std::move(core); }
   BitSet copy_live_docs() const { return live_ == nullptr ? BitSet(max_doc(), true) : *live_; }
+  // A copy for new deletions, which counts as memory of the shard. Old snapshots keep the earlier ones.
+  std::shared_ptr<BitSet> next_live_docs() const;
   // Call after clearing a document in the live bits, which only their owner may do.
   void count_deletion() noexcept { --live_count_; }
 

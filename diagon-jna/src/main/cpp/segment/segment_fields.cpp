@@ -5,6 +5,7 @@
 #include <mutex>
 #include <numeric>
 
+#include "base/allocation_guard.h"
 #include "base/error.h"
 #include "base/memory.h"
 #include "columns/column_writer.h"
@@ -64,7 +65,7 @@ SegmentFields::SegmentFields(std::shared_ptr<const SectionFile> file, uint32_t m
     : file_(std::move(file)), max_doc_(max_doc), fielddata_(std::make_shared<Fielddata>()) {
   auto list = [this]<typename T>(const char* prefix, Fields<T>& fields) {
     fields.names = file_->children(prefix);
-    fields.opened = std::vector<Lazy<T>>(fields.names.size());
+    fields.opened = std::vector<Lazy<Opened<T>>>(fields.names.size());
   };
   list("i/", inverted_);
   list("c/", columns_);
@@ -75,8 +76,13 @@ template <typename T>
 const T* SegmentFields::find(const Fields<T>& fields, std::string_view name) const {
   const auto found = std::ranges::lower_bound(fields.names, name);
   if (found == fields.names.end() || *found != name) return nullptr;
-  return &fields.opened[static_cast<size_t>(found - fields.names.begin())].get(
-      [&] { return std::make_unique<T>(*file_, name, max_doc_); });
+  auto open = [&] {
+    const uint64_t before = thread_allocated_bytes();
+    auto opened = std::make_unique<Opened<T>>(*file_, name, max_doc_);
+    opened->held.set(thread_allocated_bytes() - before);
+    return opened;
+  };
+  return &fields.opened[static_cast<size_t>(found - fields.names.begin())].get(open).reader;
 }
 
 void SegmentFields::verify() const {
@@ -105,8 +111,9 @@ void SegmentFields::load_fielddata(const FieldDef& field, const SegmentReader& r
   if (fielddata_->fields.contains(field.name)) return;
   ColumnInMemory column =
       source != nullptr ? uninvert(*source, field.filter, max_doc_) : metadata_column(mapped, reader);
-  const uint64_t bytes = fielddata_->fields.emplace(field.name, std::move(column)).first->second.bytes();
+  const uint64_t bytes = column.bytes();
   fielddata_->held.add(bytes);
+  fielddata_->fields.emplace(field.name, std::move(column));
   fielddata_->bytes[mapped] += bytes;
   fielddata_->empty = false;
 }

@@ -47,9 +47,15 @@ class SegmentFields {
 
  private:
   template <typename T>
+  struct Opened {
+    Opened(const SectionFile& file, std::string_view name, uint32_t max_doc) : reader(file, name, max_doc) {}
+    T reader;
+    TrackedMemory held{MemoryCategory::kShards};
+  };
+  template <typename T>
   struct Fields {
     std::vector<std::string_view> names;
-    std::vector<Lazy<T>> opened;
+    std::vector<Lazy<Opened<T>>> opened;
   };
   struct Fielddata;
 

@@ -126,7 +126,7 @@ void Shard::install(const v1::ShardView& description, const std::string& incomin
 
   std::shared_ptr<const ShardSnapshot> replaced;
   const std::lock_guard lock(state_mutex_);
-  if (!has_base) tombstones_ = {};
+  if (!has_base) tombstones_.clear();
   for (Tombstone& tombstone : tombstones) tombstones_.add(std::move(tombstone));
   for (const Segment& segment : segments)
     next_segment_ = std::max(next_segment_, segment_number(segment.core()->name()) + 1);

@@ -248,6 +248,7 @@ bool Shard::apply(v1::WriteOperation& operation, const v1::WriteBatch& batch, Pa
     throw Error(ErrorCode::kIo, remote.what());
   }
   if (is_delete) {
+    tombstones_.prune_oldest(batch.now_millis() - kTombstoneMillis);
     tombstones_.add({id, numbers, batch.now_millis() + std::max<int64_t>(0, gc_millis - kTombstoneMillis)});
   } else {
     document.seq_no = numbers.seq_no;
@@ -303,7 +304,7 @@ void Shard::remove_locked(std::string_view id) {
   Segment& segment = segments_[found->segment];
   auto& bits = mutable_live_docs_[segment.core().get()];
   if (!bits) {
-    bits = std::make_shared<BitSet>(segment.copy_live_docs());
+    bits = segment.next_live_docs();
     segment = Segment(segment.core(), bits);
   }
   bits->clear(found->doc);

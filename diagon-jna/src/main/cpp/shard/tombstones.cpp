@@ -1,5 +1,7 @@
 #include "shard/tombstones.h"
 
+#include <algorithm>
+
 namespace diagon {
 namespace {
 
@@ -9,9 +11,13 @@ struct StoredTombstone {
   uint64_t id_end;
 };
 
+// A tombstone takes 150 bytes and its id. The rest leaves room for the copies of a commit or a transfer.
+uint64_t bytes_with_copies(const Tombstone& tombstone) { return 192 + 3 * tombstone.id.size(); }
+
 }  // namespace
 
 void Tombstones::add(Tombstone tombstone) {
+  held_.add(bytes_with_copies(tombstone));
   const Tombstone& added = all_.emplace_back(std::move(tombstone));
   last_.erase(added.id);  // its key points into the older tombstone
   last_.emplace(added.id, &added);
@@ -32,20 +38,37 @@ std::vector<Tombstone> Tombstones::between(int64_t after, int64_t last) const {
   return {first_above(end, after), end};
 }
 
+std::list<Tombstone>::iterator Tombstones::erase(std::list<Tombstone>::iterator tombstone) {
+  if (find(tombstone->id) == &*tombstone) last_.erase(tombstone->id);
+  held_.set(held_.bytes() - std::min(held_.bytes(), bytes_with_copies(*tombstone)));
+  return all_.erase(tombstone);
+}
+
 bool Tombstones::prune(int64_t millis) {
-  std::erase_if(last_, [millis](const auto& entry) { return entry.second->millis < millis; });
-  return all_.remove_if([millis](const Tombstone& tombstone) { return tombstone.millis < millis; }) != 0;
+  const size_t before = all_.size();
+  for (auto each = all_.begin(); each != all_.end();) each = each->millis < millis ? erase(each) : std::next(each);
+  return all_.size() != before;
+}
+
+void Tombstones::prune_oldest(int64_t millis) {
+  while (!all_.empty() && all_.front().millis < millis) erase(all_.begin());
+}
+
+void Tombstones::clear() {
+  while (!all_.empty()) erase(all_.begin());
 }
 
 void write_tombstones(const std::vector<Tombstone>& tombstones, SectionWriter& out) {
-  std::vector<StoredTombstone> stored;
-  std::string ids;
+  uint64_t id_end = 0;
+  out.begin("tombstones");
   for (const Tombstone& tombstone : tombstones) {
-    ids += tombstone.id;
-    stored.push_back({tombstone.numbers, tombstone.millis, ids.size()});
+    const StoredTombstone stored{tombstone.numbers, tombstone.millis, id_end += tombstone.id.size()};
+    out.append({reinterpret_cast<const char*>(&stored), sizeof(stored)});
   }
-  out.add_array("tombstones", stored);
-  out.add("tombstone_ids", ids);
+  out.end();
+  out.begin("tombstone_ids");
+  for (const Tombstone& tombstone : tombstones) out.append(tombstone.id);
+  out.end();
 }
 
 std::vector<Tombstone> read_tombstones(const SectionFile& file) {

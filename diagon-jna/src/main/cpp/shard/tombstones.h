@@ -7,6 +7,7 @@
 #include <unordered_map>
 #include <vector>
 
+#include "base/memory.h"
 #include "segment/stored_fields.h"
 #include "store/section_file.h"
 
@@ -34,8 +35,14 @@ class Tombstones {
   std::vector<Tombstone> between(int64_t after, int64_t last) const;
   // Removes those from before this time. Returns whether there were any.
   bool prune(int64_t millis);
+  // Like prune, but ends at the first one that stays.
+  void prune_oldest(int64_t millis);
+  void clear();
 
  private:
+  std::list<Tombstone>::iterator erase(std::list<Tombstone>::iterator tombstone);
+
+  TrackedMemory held_{MemoryCategory::kShards};
   std::list<Tombstone> all_;
   std::unordered_map<std::string_view, const Tombstone*> last_;
 };

@@ -62,7 +62,7 @@ const Segment* find_segment(const std::vector<Segment>& segments, std::string_vi
 
 Segment with_deletions(const Segment& base, const SectionFile& deletions) {
   if (!deletions.has(deleted_section(base))) return base;
-  auto live = std::make_shared<BitSet>(base.copy_live_docs());
+  auto live = base.next_live_docs();
   const std::string deleted =
       decompress_frame(deletions.section(deleted_section(base)).read(), live->word_count() * sizeof(uint64_t));
   for (size_t i = 0; i < deleted.size() / sizeof(uint64_t); ++i) {

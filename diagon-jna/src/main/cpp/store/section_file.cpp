@@ -248,6 +248,9 @@ void SectionFile::read_directory(std::string_view directory) {
     directory.remove_prefix(kEntryBytes + name.size());
   }
   std::ranges::sort(sections_, {}, &Entry::name);
+  // A mapped file takes page tables, and one of the 65,530 areas that a process may have by default.
+  constexpr size_t kMappingBytes = 8 << 10;
+  held_.set(sections_.capacity() * sizeof(Entry) + (mapping_ != nullptr ? kMappingBytes : 0));
 }
 
 std::string_view SectionFile::verify(uint64_t offset, uint64_t size) const {

@@ -11,6 +11,7 @@
 #include <vector>
 
 #include "base/error.h"
+#include "base/memory.h"
 #include "store/file_writer.h"
 #include "store/pages.h"
 #include "store/spool.h"
@@ -223,6 +224,7 @@ class SectionFile {
   const Pages* checked_ = nullptr;  // pages_, or null if the file was written to memory
   bool is_trusted_ = false;
   std::vector<Entry> sections_;  // in ascending order
+  TrackedMemory held_{MemoryCategory::kShards};
 };
 
 }  // namespace diagon

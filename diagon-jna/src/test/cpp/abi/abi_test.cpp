@@ -42,7 +42,7 @@ TEST(AbiTest, AHandleIsInvalidAfterItsShardIsClosed) {
   EXPECT_EQ(out.data, nullptr);
 
   EXPECT_GT(diagon_memory_bytes(0), 0);
-  EXPECT_EQ(diagon_memory_bytes(5), -1);
+  EXPECT_EQ(diagon_memory_bytes(6), -1);
   int32_t changed = 0;
   ASSERT_EQ(diagon_shard_refresh(shard, &changed), DIAGON_OK);
   EXPECT_EQ(changed, 1);

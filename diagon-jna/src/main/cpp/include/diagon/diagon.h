@@ -242,12 +242,14 @@ DIAGON_API int32_t diagon_script_return(diagon_script_call* call, const uint8_t*
                                         int64_t values_length) DIAGON_NOEXCEPT;
 
 /* Returns how many bytes of native memory all shards and running requests use for a category: 0 buffered documents,
- * 1 merges, 2 requests, 3 global ordinals. Returns -1 for any other category. */
+ * 1 merges, 2 requests, 3 global ordinals, 4 cached filters, 5 mappings, open segments and deletions.
+ * Returns -1 for any other category. */
 DIAGON_API int64_t diagon_memory_bytes(int32_t category) DIAGON_NOEXCEPT;
 /* Limits the sum of all categories. Above the limit, requests fail with CIRCUIT_BREAKING. If buffered documents use
  * more than a quarter of it, they are written as segments. Large requests also fail while the resident memory
  * of the process, without mapped files, exceeds process_bytes. If it does so without them, writes and new shards fail
- * too, and a sixteenth above it all reads. 0 means no limit. */
+ * too, and a sixteenth above it all reads. The shards of a ShardConfig.owner keep at most four times what all shards
+ * leave of `bytes`. 0 means no limit. */
 DIAGON_API void diagon_memory_limit(int64_t bytes, int64_t process_bytes) DIAGON_NOEXCEPT;
 
 /* The workload group of a request. */
@@ -263,7 +265,7 @@ typedef void (*diagon_group_source)(diagon_group* out);
 typedef int32_t (*diagon_await_turn)(void);
 /* Sets both functions for the process, before its first request. Only threads of the host call them. */
 DIAGON_API void diagon_set_scheduler(diagon_group_source group, diagon_await_turn await_turn) DIAGON_NOEXCEPT;
-/* Returns the bytes that the large requests of a group hold. */
+/* Returns the bytes that the large requests of a group hold, and the shards that it owns. */
 DIAGON_API int64_t diagon_group_bytes(int64_t key) DIAGON_NOEXCEPT;
 
 /* A long search starts helper threads while fewer threads than this search. The default is 1. */

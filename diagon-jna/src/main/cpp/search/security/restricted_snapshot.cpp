@@ -158,7 +158,14 @@ std::shared_ptr<const Snapshot> cached_view(const Snapshot& shard, const std::st
     return found->second;
   }
   lock.unlock();  // other users do not wait, but two requests may build the same view
-  const std::shared_ptr<const Snapshot> view = build();
+  struct Kept {
+    std::shared_ptr<const Snapshot> view;
+    TrackedMemory held{MemoryCategory::kOrdinals};
+  };
+  const auto kept = std::make_shared<Kept>();
+  kept->held.set(key.size());
+  kept->view = build();
+  const std::shared_ptr<const Snapshot> view(kept, kept->view.get());
   lock.lock();
   views.emplace_front(key, view);
   if (views.size() > kCachedViews) views.pop_back();

@@ -6,7 +6,8 @@ public enum MemoryCategory {
     MERGES(1),
     REQUESTS(2),
     ORDINALS(3),
-    QUERY_CACHE(4);
+    QUERY_CACHE(4),
+    SHARDS(5);
 
     /** The category in the C ABI. */
     final int number;

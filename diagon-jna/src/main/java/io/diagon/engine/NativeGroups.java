@@ -18,12 +18,13 @@ public final class NativeGroups {
 
     private NativeGroups() {}
 
-    /** The memory that the large requests of a {@link Sender#group} hold in the engine. */
+    /** The memory that the large requests of a {@link Sender#group} hold in the engine, and the shards it owns. */
     public static long memoryBytes(String group) {
         return DiagonLibrary.diagon_group_bytes(keyOf(group));
     }
 
-    private static long keyOf(String group) {
+    /** The name of a {@link Sender#group} in the engine. */
+    public static long keyOf(String group) {
         return Hashing.sha256().hashUnencodedChars(group).asLong();
     }
 

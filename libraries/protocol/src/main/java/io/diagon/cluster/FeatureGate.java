@@ -20,6 +20,7 @@ public record FeatureGate(Map<String, Integer> levels) {
     public static final FeatureGate PROTOCOL = new FeatureGate(Map.ofEntries(
             // They never leave the process of a data node.
             Map.entry("diagon.v1.ShardConfig.lost_segments", 1),
+            Map.entry("diagon.v1.ShardConfig.owner", 1),
             Map.entry("diagon.v1.ViewFile.live_file", 1),
             Map.entry("diagon.v1.WriteBatch.gc_deletes_millis", 1),
             Map.entry("diagon.v1.WriteBatch.feature_level", 1),

@@ -32,7 +32,7 @@ public final class MaintenanceScheduler {
 
     private static final Duration RELEASE_AFTER = Duration.ofSeconds(5);
 
-    /** The engine keeps the tombstone of a deleted document for a minute. */
+    /** The engine keeps the tombstone of a deleted document for {@code index.gc_deletes}, and at least a minute. */
     private static final Duration PRUNE_AFTER = Duration.ofSeconds(65);
 
     private enum Kind {
@@ -134,7 +134,8 @@ public final class MaintenanceScheduler {
         }
         if (isStale.test(Kind.PRUNE_TOMBSTONES)
                 && !isStale.test(Kind.FLUSH)
-                && work.nanosSinceLastWrite() > PRUNE_AFTER.toNanos()) {
+                && work.nanosSinceLastWrite() / 1_000_000
+                        > Math.max(PRUNE_AFTER.toMillis(), settings.gcDeletesMillis())) {
             run(shard, Kind.PRUNE_TOMBSTONES, now, IDLE, work::commitAgain);
         }
         // The release of the log syncs it too.

@@ -1,6 +1,8 @@
 package io.diagon.datanode.storage.shard;
 
+import io.diagon.engine.NativeGroups;
 import io.diagon.index.IndexSortSettings;
+import io.diagon.memory.Sender;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.lifecycle.Split;
 import io.diagon.protocol.mapping.IndexMapping;
@@ -114,6 +116,7 @@ public record ShardSettings(
                 .setAnalysis(index.getAnalysis())
                 .setIndexName(index.getName())
                 .setShardNumber(shard)
+                .setOwner(NativeGroups.keyOf(Sender.of(index.getOwner()).group()))
                 .setMaxResultWindow(IndexSettings.MAX_RESULT_WINDOW.in(settings))
                 .setMaxMergedSegmentBytes(Math.max(1, IndexSettings.MAX_MERGED_SEGMENT.in(settings)))
                 .setThrottleMerges(IndexSettings.MERGE_THROTTLE.in(settings))
