@@ -7,12 +7,11 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.Sender;
 import io.diagon.protocol.common.ShardId;
-import io.diagon.protocol.worker.ScriptCall;
 import io.diagon.protocol.worker.TextWorkResult;
 import io.diagon.script.Scripts;
 import io.diagon.script.sandbox.Sandbox;
-import java.util.function.BooleanSupplier;
 import io.diagon.script.shard.ShardFormulas;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**

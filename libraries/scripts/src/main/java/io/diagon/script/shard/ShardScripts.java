@@ -1,7 +1,6 @@
 package io.diagon.script.shard;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import io.diagon.block.DocumentBlock;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.common.ShardId;
@@ -16,8 +15,6 @@ import io.diagon.script.Scripts;
 import io.diagon.script.runtime.JsonMaps;
 import io.diagon.script.sandbox.Sandbox;
 import io.diagon.script.wasm.WasmCall;
-import java.nio.ByteBuffer;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
