@@ -6,6 +6,7 @@ server:
     max-connections: 256
     connection-timeout: 10s
     keep-alive-timeout: 60s
+    max-http-form-post-size: 8KB
 # Behind a proxy or a port mapping, set the address by which other nodes reach this one: --diagon.node.host=data-0.example and
 # --diagon.grpc.advertised-port=19400. The node still listens on --diagon.grpc.port (9400).
 spring:
@@ -15,6 +16,14 @@ spring:
     banner-mode: "off"
     cloud-platform: none # kubernetes: pod labels and dynamic settings from the cluster's API
     keep-alive: true
+  # No endpoint takes a body. Spring would read forms before any handler, those of a PUT without a limit.
+  mvc:
+    formcontent:
+      filter:
+        enabled: false
+  servlet:
+    multipart:
+      enabled: false
   grpc:
     server:
       address: ${diagon.network.host:127.0.0.1}

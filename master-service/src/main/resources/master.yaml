@@ -6,6 +6,7 @@ server:
     max-connections: 256
     connection-timeout: 10s
     keep-alive-timeout: 60s
+    max-http-form-post-size: 8KB
 spring:
   application:
     name: diagon-master
@@ -13,6 +14,14 @@ spring:
     banner-mode: "off"
     cloud-platform: none # kubernetes: enables dynamic settings from a ConfigMap
     keep-alive: true
+  # No endpoint takes a body. Spring would read forms before any handler, those of a PUT without a limit.
+  mvc:
+    formcontent:
+      filter:
+        enabled: false
+  servlet:
+    multipart:
+      enabled: false
   grpc:
     server:
       address: ${diagon.network.host:127.0.0.1}
