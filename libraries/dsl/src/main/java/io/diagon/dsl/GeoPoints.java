@@ -21,7 +21,7 @@ public final class GeoPoints {
     private static final double EQUATOR_METERS = 2 * Math.PI * 6_378_137.0;
     private static final double POLAR_METERS = Math.PI * 6_356_752.314245;
     private static final Pattern WKT = Pattern.compile("\\s*POINT\\s*\\((.*)\\)\\s*", Pattern.CASE_INSENSITIVE);
-    private static final Pattern DISTANCE = Pattern.compile("\\s*(\\S*?[\\d.])\\s*([a-zA-Z]*)\\s*");
+    private static final Pattern DISTANCE = Pattern.compile("\\s*+(\\S*?[\\d.])\\s*+([a-zA-Z]*+)\\s*+");
 
     private GeoPoints() {}
 

@@ -54,7 +54,7 @@ public final class IndexSortSettings {
         String value = settings.get(name);
         return value == null || value.isBlank()
                 ? List.of()
-                : List.of(value.strip().split("\\s*,\\s*"));
+                : List.of(value.strip().split("(?:(?<!\\s)\\s++)?,\\s*")); // reads a run of spaces only once
     }
 
     private static boolean isSecond(

@@ -10,6 +10,14 @@ import org.junit.jupiter.api.Test;
 
 final class IndexSortSettingsTest {
     @Test
+    void aLongRunOfSpacesIsReadOnce() {
+        String name = "a" + " ".repeat(1_000_000) + "b";
+        assertThat(IndexSortSettings.parse(Map.of("index.sort.field", name + " , c")))
+                .extracting(IndexSortField::getField)
+                .containsExactly(name, "c");
+    }
+
+    @Test
     void noFieldsMeanNoSort() {
         assertThat(IndexSortSettings.parse(Map.of("index.number_of_shards", "1")))
                 .isEmpty();

@@ -90,7 +90,7 @@ public final class QueryParameters {
                     .setHigh(high)
                     .build();
         }
-        if (!text.matches("\\+?(\\d+\\.?\\d*|\\.\\d+)(E[-+]?\\d)?[FD]?")) {
+        if (!text.matches("\\+?(\\d++\\.?\\d*+|\\.\\d+)(E[-+]?\\d)?[FD]?")) {
             throw value.invalid("Invalid fuzziness value: " + value.asText());
         }
         return Fuzziness.newBuilder()
