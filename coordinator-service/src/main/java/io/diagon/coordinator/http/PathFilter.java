@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.filter.FilteringGeneratorDelegate;
@@ -20,8 +21,11 @@ final class PathFilter extends TokenFilter {
     /** A longer parameter starts its request in the worker, because a request cannot move during its response. */
     static final int SHORT_LENGTH = 256;
 
-    /** How many names each filter caches the result for. Hits repeat the same names. */
-    private static final int MAX_KNOWN = 256;
+    /** The heap of the results that the filters of all levels cache together. Hits repeat the same names. */
+    private static final long MAX_KNOWN_BYTES = 128 << 10;
+
+    /** Of one such result, without its name and its states. */
+    private static final int KNOWN_BYTES = 256;
 
     private final Patterns patterns;
     /**
@@ -42,7 +46,7 @@ final class PathFilter extends TokenFilter {
     }
 
     /** The elements of all patterns in one list; null ends a pattern. */
-    private record Patterns(List<@Nullable String> elements, BitSet starts) {
+    private record Patterns(List<@Nullable String> elements, BitSet starts, AtomicLong knownBytes) {
         static Patterns of(List<String> expressions) {
             List<@Nullable String> elements = new ArrayList<>();
             BitSet starts = new BitSet();
@@ -51,7 +55,12 @@ final class PathFilter extends TokenFilter {
                 elements.addAll(List.of(expression.split("\\.", -1)));
                 elements.add(null);
             }
-            return new Patterns(elements, starts);
+            return new Patterns(elements, starts, new AtomicLong());
+        }
+
+        /** Pays for the cached result of a name. Returns false if the cache is full. */
+        boolean tryKeep(String name) {
+            return knownBytes.addAndGet(KNOWN_BYTES + 2L * name.length() + elements.size() / 4) <= MAX_KNOWN_BYTES;
         }
 
         /**
@@ -120,7 +129,7 @@ final class PathFilter extends TokenFilter {
         Optional<TokenFilter> outcome = known.get(name);
         if (outcome == null) {
             outcome = Optional.ofNullable(filterOf(name));
-            if (known.size() < MAX_KNOWN) {
+            if (patterns.tryKeep(name)) {
                 known.put(name, outcome);
             }
         }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -52,6 +54,14 @@ class PathFilterTest {
             })
     void keepsMatchingPaths(String paths, String expected) {
         assertThat(filtered(HITS, paths)).isEqualTo(expected);
+    }
+
+    @Test
+    void filtersMoreNamesThanItCaches() {
+        String wide = IntStream.range(0, 2000)
+                .mapToObj(i -> "'n" + i + "':{'a':1,'z':2}")
+                .collect(Collectors.joining(",", "{", "}"));
+        assertThat(filtered(wide, "-**.z")).isEqualTo(wide.replace(",'z':2", ""));
     }
 
     @Test

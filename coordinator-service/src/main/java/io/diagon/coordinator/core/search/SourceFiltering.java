@@ -50,7 +50,7 @@ public final class SourceFiltering {
         try (JsonParser parser = DocumentJson.FACTORY.createParser(ObjectReadContext.empty(), source.newInput());
                 JsonGenerator json = new FilteringGeneratorDelegate(
                         DocumentJson.FACTORY.createGenerator(ObjectWriteContext.empty(), out),
-                        new PathFilter("", includes.isEmpty(), false, new Budget(source.size())),
+                        new PathFilter(new StringBuilder(), 0, includes.isEmpty(), false, new Budget(source.size())),
                         TokenFilter.Inclusion.INCLUDE_ALL_AND_PATH,
                         true)) {
             parser.nextToken();
@@ -76,6 +76,7 @@ public final class SourceFiltering {
             if (spent > limitOnEventLoop) {
                 RequestScope.current().preferWorker();
                 EventLoops.requireOtherThread();
+                RequestScope.current().spend(steps); // a request that cannot move lets others run
             }
             if (spent > limit) {
                 throw SearchException.invalid("the patterns of [_source] are too many or too long for the document");
@@ -85,21 +86,26 @@ public final class SourceFiltering {
 
     /** Knows its path, because patterns match whole paths: a {@code *} in them also matches dots. */
     private final class PathFilter extends TokenFilter {
-        private final String path;
+        /** Begins with the path. All levels share it, because a copy for each would multiply a long name. */
+        private final StringBuilder names;
+
+        private final int pathLength;
         private final boolean included;
         private final boolean inArray;
         private final Budget budget;
 
-        PathFilter(String path, boolean included, boolean inArray, Budget budget) {
+        PathFilter(StringBuilder names, int pathLength, boolean included, boolean inArray, Budget budget) {
             this.budget = budget;
             this.inArray = inArray;
-            this.path = path;
+            this.names = names;
+            this.pathLength = pathLength;
             this.included = included;
         }
 
         @Override
         public @Nullable TokenFilter includeProperty(String name) {
-            String full = path.isEmpty() ? name : path + '.' + name;
+            names.setLength(pathLength);
+            String full = names.append(pathLength == 0 ? "" : ".").append(name).toString();
             budget.spend(full.length());
             if (matches(excludes, full)) {
                 return null;
@@ -111,18 +117,18 @@ public final class SourceFiltering {
             if (!isIncluded && includes.stream().noneMatch(pattern -> mayMatchBelow(pattern, full + '.'))) {
                 return null;
             }
-            return new PathFilter(full, isIncluded, false, budget);
+            return new PathFilter(names, full.length(), isIncluded, false, budget);
         }
 
         @Override
         public TokenFilter includeElement(int index) {
-            return inArray ? this : new PathFilter(path, included, true, budget);
+            return inArray ? this : new PathFilter(names, pathLength, included, true, budget);
         }
 
         @Override
         public boolean includeEmptyObject(boolean contentsFiltered) {
             // As in OpenSearch, arrays do not keep objects that the filter has emptied.
-            return included && !path.isEmpty() && !(inArray && contentsFiltered);
+            return included && pathLength > 0 && !(inArray && contentsFiltered);
         }
 
         @Override

@@ -12,11 +12,14 @@ import io.diagon.coordinator.core.write.BulkExecutor.BulkItemResponse;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkOptions;
 import io.diagon.error.ConnectionLoss;
 import io.diagon.error.ErrorCode;
+import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.common.Failure;
 import io.diagon.protocol.node.NodeBulkRequest;
 import io.diagon.protocol.node.NodeBulkResponse;
 import io.diagon.protocol.node.RefreshPolicy;
@@ -55,6 +58,8 @@ final class BulkAttempt {
     private static final long CALL_BYTES = 16 << 20;
     /** The heap of an operation on a data node, besides its bytes. */
     private static final int OPERATION_BYTES = 512;
+    /** The first failures are free. So they stay whole without an account too, as in a reindex. */
+    private static final int FREE_FAILURE_BYTES = 64 << 10;
 
     private final NodeClient client;
     private final CrashingRequests crashes;
@@ -69,6 +74,7 @@ final class BulkAttempt {
     private final Map<Node, SearchException> timeouts = new HashMap<>();
 
     private boolean hasLostNode;
+    private long failureBytes;
     /** Set when the returned sources have used up the memory. Then no further item is sent. */
     private @Nullable SearchException outOfMemory;
 
@@ -262,12 +268,32 @@ final class BulkAttempt {
                         item.item(),
                         item.index().getName(),
                         item.operation().getId(),
-                        result.getResults(i),
+                        withPaidFailure(result.getResults(i)),
                         result.getForcedRefresh(),
                         copies,
                         Math.min(copies, result.getSuccessfulCopies()),
                         result.getFailedCopies());
             }
+        }
+    }
+
+    /** The failure of a tiny item may quote a long definition. Without room for it, it is cut. */
+    private WriteResult withPaidFailure(WriteResult result) {
+        Failure failure = result.getFailure();
+        int bytes = failure.getSerializedSize();
+        if (bytes <= OPERATION_BYTES) {
+            return result;
+        }
+        failureBytes += bytes;
+        try {
+            if (failureBytes > FREE_FAILURE_BYTES) {
+                options.memory().addFailure(failure);
+            }
+            return result;
+        } catch (SearchException full) {
+            return result.toBuilder()
+                    .setFailure(GrpcFailures.shortened(failure, MemoryAccount.SHORT_FAILURE_BYTES))
+                    .build();
         }
     }
 

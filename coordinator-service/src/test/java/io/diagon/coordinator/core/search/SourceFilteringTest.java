@@ -18,6 +18,16 @@ class SourceFilteringTest {
     }
 
     @Test
+    void aNameAfterADeeperObjectHasItsOwnPath() {
+        SourceFilter filter = SourceFilter.newBuilder().addExcludes("a.c").build();
+        String source = "{'a':[{'bb':{'c':1},'c':2},{'c':3,'d':4}],'c':5}".replace('\'', '"');
+
+        ByteString filtered = new SourceFiltering(filter).apply(ByteString.copyFromUtf8(source));
+
+        assertThat(filtered.toStringUtf8().replace('"', '\'')).isEqualTo("{'a':[{'bb':{'c':1}},{'d':4}],'c':5}");
+    }
+
+    @Test
     void onlyCostlyPatternsLeaveTheEventLoop() {
         String costly = "*a".repeat(100) + "c";
         assertThat(filter(costly).get()).isEqualTo("{}");
