@@ -6,7 +6,9 @@
 #include "base/utf8.h"
 #include "query/automata/regexp.h"
 #include "query/clauses/clauses.h"
+#include "query/scorers/batch.h"
 #include "query/scorers/pattern_matches.h"
+#include "query/scorers/two_phase_scorer.h"
 
 namespace diagon {
 namespace {
@@ -65,6 +67,20 @@ std::vector<std::string> expand_terms(const Compiler& compiler, const FieldDef& 
 
 namespace {
 
+// Tests the values of the visible documents. The dictionary of a column also has hidden terms, which the errors of a
+// pattern would reveal.
+std::unique_ptr<Scorer> visible_values_scorer(const SegmentReader& reader, const Column* column, PatternPtr pattern) {
+  auto verify = [column, pattern](uint32_t* docs, double*, uint32_t count) {
+    return keep_if(docs, nullptr, count, [&](uint32_t i) {
+      for (auto [at, end] = column->indexes_of(docs[i]); at < end; ++at) {
+        if (pattern->matches(column->term(column->value_at(at)))) return true;
+      }
+      return false;
+    });
+  };
+  return std::make_unique<TwoPhaseScorer>(reader, nullptr, TwoPhaseScorer::Scores::kNone, verify);
+}
+
 class PatternWeight final : public Weight {
  public:
   PatternWeight(const QueryContext& context, const FieldDef& field, PatternPtr pattern)
@@ -78,6 +94,8 @@ class PatternWeight final : public Weight {
       const Column* column = field_.has_column() ? reader.column(field_.name) : nullptr;
       if (column != nullptr && column->kind != Column::Kind::kOrdinal) column = nullptr;
       if (field_.has_terms() ? inverted == nullptr : column == nullptr) return nullptr;
+      if (inverted == nullptr && reader.counted_docs() != reader.max_doc() && !pattern_->matches_whole_range())
+        return visible_values_scorer(reader, column, pattern_);
       matches = std::make_unique<PatternMatches>(*pattern_, inverted, column, reader, context_);
     }
     return matches->scorer();

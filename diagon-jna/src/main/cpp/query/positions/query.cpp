@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "query/positions/proximity.h"
+#include "query/scorers/batch.h"
 #include "query/scorers/conjunction.h"
 #include "query/scorers/disjunction.h"
 
@@ -25,6 +26,36 @@ uint32_t PositionsQuery::join(PositionOperator op, const std::vector<PositionCla
 }
 
 namespace {
+
+// The candidates that a restricted user may see. The script of a filter would show the positions in the others.
+class VisibleCandidates final : public Scorer {
+ public:
+  VisibleCandidates(std::unique_ptr<Scorer> all, const BitSet& live) : all_(std::move(all)), live_(live) {}
+
+  uint32_t advance(uint32_t target) override {
+    uint32_t found = all_->seek(target);
+    while (found != kNoMoreDocs && !live_.get(found)) found = all_->advance(found + 1);
+    return doc_ = found;
+  }
+  float score() override { return 0; }
+  uint64_t cost() const override { return all_->cost(); }
+  Work work() const override { return all_->work(); }
+
+  uint32_t next_batch(uint32_t& from, uint32_t limit, uint32_t* docs, double* scores) override {
+    return keep_live(docs, scores, all_->next_batch(from, limit, docs, scores));
+  }
+  uint32_t apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) override {
+    return keep_live(docs, scores, all_->apply(occur, docs, scores, count));
+  }
+
+ private:
+  uint32_t keep_live(uint32_t* docs, double* scores, uint32_t count) const {
+    return keep_if(docs, scores, count, [&](uint32_t i) { return live_.get(docs[i]); });
+  }
+
+  const std::unique_ptr<Scorer> all_;
+  const BitSet& live_;
+};
 
 // Opens the terms of a segment, and finds the documents that can match.
 class SegmentTerms {
@@ -105,6 +136,9 @@ std::unique_ptr<Scorer> PositionsQuery::scorer(const QueryContext& context, size
   auto positions = terms.take_positions();
   if (auto near = near_terms_scorer(sources_, root.source, positions, context.snapshot.segment(segment).max_doc()))
     approximation = std::move(near);
+  const SegmentReader& reader = context.snapshot.segment(segment);
+  if (reader.counted_docs() != reader.max_doc() && reader.live_docs() != nullptr)
+    approximation = std::make_unique<VisibleCandidates>(std::move(approximation), *reader.live_docs());
   return std::make_unique<PositionsScorer>(sources_, root.source, std::move(positions), std::move(approximation),
                                            score);
 }

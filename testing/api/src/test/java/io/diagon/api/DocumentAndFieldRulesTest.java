@@ -127,6 +127,25 @@ class DocumentAndFieldRulesTest extends SecureClusterTest {
     }
 
     @Test
+    void theScriptOfAnIntervalSeesNoHiddenDocument() {
+        ADMIN.ok("POST", "/notes/_bulk?refresh=true", """
+            {"index": {"routing": "a"}}
+            {"level": 1, "text": "plan"}
+            {"index": {"routing": "a"}}
+            {"level": 2, "text": "the secret plan"}
+            """);
+        Client clerk = user("clerk", """
+            {"index_permissions": [{"index_patterns": ["notes"], "allowed_actions": ["read"],
+              "dls": "{\\"term\\": {\\"level\\": 1}}"}]}""");
+        String search = """
+            {"query": {"intervals": {"text": {"match": {"query": "plan",
+              "filter": {"script": {"source": "if (interval.start > 0) throw new Exception('later'); true"}}}}}}}""";
+
+        assertThat(ADMIN.send("POST", "/notes/_search", search).body()).contains("later");
+        assertThat(clerk.ok("POST", "/notes/_search", search).at("/hits/hits")).hasSize(1);
+    }
+
+    @Test
     void aMaskedFieldHasTheSameHashEverywhere() {
         JsonNode response = reader.ok("POST", "/staff/_search", """
             {"docvalue_fields": ["mail"], "aggs": {"mail": {"terms": {"field": "mail"}}}}""");
@@ -177,6 +196,31 @@ class DocumentAndFieldRulesTest extends SecureClusterTest {
         """)
     void actionsThatCouldRevealHiddenDataAreRefused(String method, String path, String body) {
         assertThat(reader.status(method, path, body)).isEqualTo(403);
+    }
+
+    @Test
+    void aRegularExpressionSeesNoHiddenValueOfAFieldWithoutTerms() {
+        ADMIN.ok("PUT", "/codes", """
+            {"mappings": {"properties": {"code": {"type": "keyword", "index": false}}}}""");
+        ADMIN.ok("POST", "/codes/_bulk?refresh=true", """
+            {"index": {"routing": "a"}}
+            {"level": 1, "code": "open"}
+            {"index": {"routing": "a"}}
+            {"level": 2, "code": "secret-which-needs-many-states"}
+            """);
+        Client guesser = user("guesser", """
+            {"index_permissions": [{"index_patterns": ["codes"], "allowed_actions": ["read"],
+              "dls": "{\\"term\\": {\\"level\\": 1}}"}]}""");
+        String search = """
+            {"query": {"regexp": {"code": {"value": "%s.{0,60}", "max_determinized_states": 8}}}}""";
+
+        assertThat(ADMIN.send("POST", "/codes/_search", search.formatted("s")).body())
+                .contains("effort");
+        JsonNode hidden = guesser.ok("POST", "/codes/_search", search.formatted("s"));
+        assertThat(hidden.at("/_shards/failed").asInt()).isZero();
+        assertThat(hidden.at("/hits/hits")).isEmpty();
+        JsonNode visible = guesser.ok("POST", "/codes/_search", search.formatted("o"));
+        assertThat(visible.at("/hits/hits")).hasSize(1);
     }
 
     @Test
