@@ -57,6 +57,25 @@ class IndirectRightsTest extends SecureClusterTest {
     }
 
     @Test
+    void aShipperLeadsNoDocumentsOfOthersToAnIndexThatItMayRead() {
+        ADMIN.ok("PUT", "/shipped-1", "{\"aliases\": {\"shipped\": {}}}");
+        Client shipper = user("shipper", """
+            {"index_permissions": [{"index_patterns": ["home*"], "allowed_actions": ["*"]},
+              {"index_patterns": ["shipped*"], "allowed_actions": ["indices:admin/rollover", "*/create"]}]}""");
+        String backing = """
+            {"mappings": {"_data_stream_timestamp": {"enabled": true}, "properties": {"@timestamp": {"type": "date"}}},
+             "history": {"data_stream": {"name": "%s", "generation": 9}}}""";
+
+        assertThat(shipper.status("POST", "/shipped/_rollover/home-1", "")).isEqualTo(403);
+        assertThat(shipper.status("PUT", "/home-2", backing.formatted("shipped-stream")))
+                .isEqualTo(403);
+        assertThat(shipper.status("PUT", "/shipped-later", backing.formatted("home-stream")))
+                .isEqualTo(403);
+        shipper.ok("POST", "/shipped/_rollover/shipped-2", "");
+        shipper.ok("PUT", "/home-3", backing.formatted("home-stream"));
+    }
+
+    @Test
     void theHistoryOfAnIndexLeadsNoRolloverToAForbiddenName() {
         Client mover = user("mover", OWNER.formatted("", "moved*"));
         String history = "{\"history\": {\"provided_name\": \"<%s-{now/d}-1>\"}}";
@@ -82,6 +101,13 @@ class IndirectRightsTest extends SecureClusterTest {
             """.formatted(aliases).lines().map(line -> line.split(" ", 2)))
                 .allSatisfy(request ->
                         assertThat(author.status("PUT", request[0], request[1])).isEqualTo(403));
+    }
+
+    @Test
+    void aRegularExpressionCoversNoPatternOfATemplate() {
+        Client author = user("regular", OWNER.formatted("\"*template*\"", "/re(?!served).*/"));
+        String template = "{\"index_patterns\": [\"re*\"], \"aliases\": {\"read-all\": {}}}";
+        assertThat(author.status("PUT", "/_template/regular", template)).isEqualTo(403);
     }
 
     @Test
@@ -177,6 +203,14 @@ class IndirectRightsTest extends SecureClusterTest {
                 .isOne();
         assertThat(reader.ok("POST", "/probe/_search", search).findValuesAsString("_id"))
                 .isEmpty();
+    }
+
+    @Test
+    void aPatternDoesNotOpenTheResultsOfTasks() {
+        String role = "{\"index_permissions\": [{\"index_patterns\": [\"%s\"], \"allowed_actions\": [\"read\"]}]}";
+        String path = "/.tasks/_search?ignore_unavailable=true";
+        assertThat(user("wide", role.formatted("*")).status("GET", path, "")).isEqualTo(403);
+        user("named", role.formatted(".tasks")).ok("GET", path, "");
     }
 
     @Test

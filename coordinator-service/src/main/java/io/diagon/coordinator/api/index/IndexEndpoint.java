@@ -111,10 +111,10 @@ final class IndexEndpoint implements RestEndpoint {
                             DateMathNames.resolve(command.getProvidedName(), System.currentTimeMillis()));
         }
         if (command.getHistory().hasBacking()) {
-            request.access()
-                    .to(Action.CREATE_DATA_STREAM)
-                    .checkName(
-                            commands.state(), command.getHistory().getBacking().getDataStream());
+            String stream = command.getHistory().getBacking().getDataStream();
+            long generation = command.getHistory().getBacking().getGeneration();
+            request.access().to(Action.CREATE_DATA_STREAM).checkName(commands.state(), stream);
+            request.access().checkBacking(name, stream, generation);
         }
         request.access().checkAliasesOfNew(name, command.getAliasesMap().keySet());
         int copies = request.get(

@@ -2,6 +2,7 @@ package io.diagon.coordinator.core.access;
 
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.DataStreams;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.RemoteNames;
@@ -188,7 +189,8 @@ public record Access(
 
     /**
      * Checks the alias that a rollover passes on. It must give the user no permission that the name of the new index
-     * does not. The next name of a series needs only the permissions that the old name had.
+     * does not. The next name of a series needs only the permissions that the old name had. A chosen name must not let
+     * the user read the documents that others write to the alias.
      */
     public void checkRollover(String alias, String oldName, String newName, boolean isNextName) {
         Privileges privileges = user.privileges();
@@ -199,7 +201,32 @@ public record Access(
                     && (!isNextName || privileges.permits(each, oldName))) {
                 throw to(each).denied(newName);
             }
+            if (!isNextName && readsMore(each, newName, alias) && readsMore(each, newName, oldName)) {
+                throw to(each).denied(alias);
+            }
         }
+    }
+
+    /**
+     * Checks a new index that joins a data stream. It gets the documents of the stream, and the permissions on the
+     * stream apply to it. So neither name must let the user read more than the other.
+     */
+    public void checkBacking(String name, String stream, long generation) {
+        boolean isNamedAfterStream = name.equals(DataStreams.indexName(stream, generation));
+        for (Action each : Action.values()) {
+            if (!isNamedAfterStream && (readsMore(each, name, stream) || readsMore(each, stream, name))) {
+                throw to(each).denied(name);
+            }
+        }
+    }
+
+    /** Whether the action shows documents, and is permitted on the first name only. */
+    private boolean readsMore(Action each, String name, String other) {
+        boolean shows = each.isRead() || each == Action.UPDATE || each == Action.UPDATE_BY_QUERY;
+        return shows
+                && each.scope() == Action.Scope.INDEX
+                && user.privileges().permits(each, name)
+                && !user.privileges().permits(each, other);
     }
 
     /** Checks the aliases of an index that does not exist yet. */

@@ -137,11 +137,11 @@ public final class Privileges {
             boolean hasAllNames = permission.indexPatterns().contains("*");
             boolean administers = hasAllNames && actions.equals(matching(List.of("*"), Action.Scope.INDEX));
             grants.add(new Grant(
-                    NamePatterns.anyOf(user.inPatterns(permission.indexPatterns())),
+                    NamePatterns.ofIndices(user.inPatterns(permission.indexPatterns())),
                     hasAllNames,
                     actions,
                     IndexRules.of(permission, user),
-                    administers || tenants.isServer() ? _ -> false : tenants.tenancy()::guards));
+                    administers || tenants.isServer() ? _ -> false : guarded(permission, tenants.tenancy())));
         }
         tenants.mayWrite()
                 .forEach((tenant, mayWrite) ->
@@ -150,6 +150,12 @@ public final class Privileges {
             grants.addAll(onTenant(tenants.privateAlias(), true));
         }
         return new Privileges(cluster, grants, tenants, resources.sign("field masking"));
+    }
+
+    /** The results of tasks quote the documents of all users. So a role has to name their index. */
+    private static Predicate<String> guarded(Resource.IndexPermission permission, Tenancy tenancy) {
+        boolean namesTasks = permission.indexPatterns().contains(".tasks");
+        return name -> tenancy.guards(name) || (!namesTasks && name.equals(".tasks"));
     }
 
     /** A write may create the first index of a tenant. Only the Dashboards server creates the later ones. */

@@ -29,6 +29,18 @@ public final class NamePatterns {
         };
     }
 
+    /**
+     * The same for index patterns, which are also tested with the patterns of templates. Only a star covers all that
+     * another star may stand for.
+     */
+    public static Predicate<String> ofIndices(Collection<String> patterns) {
+        Predicate<String> all = anyOf(patterns);
+        Predicate<String> withOnlyStars = anyOf(patterns.stream()
+                .filter(pattern -> !isRegex(pattern) && !pattern.contains("?"))
+                .toList());
+        return name -> Wildcards.isPattern(name) ? withOnlyStars.test(name) : all.test(name);
+    }
+
     static boolean isRegex(String pattern) {
         return pattern.length() > 1 && pattern.startsWith("/") && pattern.endsWith("/");
     }
