@@ -34,7 +34,10 @@ using MakeScorer = std::function<std::unique_ptr<Scorer>(size_t segment)>;
 // The number of matches in the segment, including deleted documents, if it is known without reading postings or
 // columns.
 using CountMatches = std::function<std::optional<uint64_t>(size_t segment)>;
-WeightPtr filter_weight(MakeScorer make, CountMatches count = {}, bool cheap_to_count = true);
+WeightPtr filter_weight(const Compiler& compiler, MakeScorer make, CountMatches count = {}, bool cheap_to_count = true);
+// Each filter that reads a column needs this, because the view of a restricted user hides only terms. filter_weight
+// applies it.
+WeightPtr visible_matches_weight(const Compiler& compiler, WeightPtr filter);
 
 // Documents that contain a term. The frequencies are those to score with; 0: they are looked up.
 WeightPtr term_weight(Compiler& compiler, const FieldDef& field, const std::string& term, float boost,

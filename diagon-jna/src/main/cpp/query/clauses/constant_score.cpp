@@ -131,8 +131,9 @@ WeightPtr no_tokens_weight() { return std::make_unique<MatchNoneWeight>(true); }
 WeightPtr match_all_weight(const Snapshot& snapshot, float score) {
   return constant_score_weight(std::make_unique<MatchAllWeight>(snapshot), score);
 }
-WeightPtr filter_weight(MakeScorer make, CountMatches count, bool cheap_to_count) {
-  return std::make_unique<FilterWeight>(std::move(make), std::move(count), cheap_to_count);
+WeightPtr filter_weight(const Compiler& compiler, MakeScorer make, CountMatches count, bool cheap_to_count) {
+  return visible_matches_weight(compiler,
+                                std::make_unique<FilterWeight>(std::move(make), std::move(count), cheap_to_count));
 }
 
 Scorer& without_constant_score(Scorer& scorer) {

@@ -43,14 +43,15 @@ std::optional<int64_t> point_of(const FieldDef& field, const v1::Value& value) {
 WeightPtr column_filter_weight(Compiler& compiler, const FieldDef& field,
                                std::function<std::unique_ptr<ColumnScorer>(const Column&)> make) {
   std::vector<std::shared_ptr<const DocSet>> found(compiler.snapshot().segment_count());
-  return filter_weight([&snapshot = compiler.snapshot(), name = field.name, make = std::move(make),
+  return filter_weight(compiler,
+                       [&snapshot = compiler.snapshot(), name = field.name, make = std::move(make),
                         found = std::move(found)](size_t segment) mutable -> std::unique_ptr<Scorer> {
-    if (found[segment] != nullptr) return doc_set_scorer(found[segment]);
-    const Column* column = snapshot.segment(segment).column(name);
-    auto scorer = column == nullptr ? nullptr : make(*column);
-    if (scorer != nullptr) scorer->share_matches(found[segment]);
-    return scorer;
-  });
+                         if (found[segment] != nullptr) return doc_set_scorer(found[segment]);
+                         const Column* column = snapshot.segment(segment).column(name);
+                         auto scorer = column == nullptr ? nullptr : make(*column);
+                         if (scorer != nullptr) scorer->share_matches(found[segment]);
+                         return scorer;
+                       });
 }
 
 WeightPtr column_range_weight(Compiler& compiler, const FieldDef& field, int64_t low, int64_t high, float boost) {
@@ -64,7 +65,7 @@ WeightPtr column_range_weight(Compiler& compiler, const FieldDef& field, int64_t
     const Column* column = snapshot.segment(segment).column(name);
     return column == nullptr ? 0 : count_in_range(*column, low, high);
   };
-  return constant_score_weight(filter_weight(scorer, count), boost);
+  return constant_score_weight(filter_weight(compiler, scorer, count), boost);
 }
 
 WeightPtr boolean_weight(Compiler& compiler, const FieldDef& field, int64_t low, int64_t high, float boost) {

@@ -69,9 +69,12 @@ WeightPtr compile_exists(Compiler& compiler, const v1::ExistsQuery& query, float
     };
     for (auto* holders : {with_values, with_name}) {
       if (holders == with_name && (field->has_column() || reads_fielddata)) continue;
-      holding.push_back(filter_weight([&snapshot = compiler.snapshot(), name = field->name,
-                                       holders](size_t segment) { return holders(snapshot.segment(segment), name); },
-                                      field->has_column() ? count : CountMatches()));
+      holding.push_back(filter_weight(
+          compiler,
+          [&snapshot = compiler.snapshot(), name = field->name, holders](size_t segment) {
+            return holders(snapshot.segment(segment), name);
+          },
+          field->has_column() ? count : CountMatches()));
     }
   }
   if (holding.empty()) return match_none_weight();

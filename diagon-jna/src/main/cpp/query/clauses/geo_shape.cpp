@@ -126,7 +126,7 @@ WeightPtr shape_weight(Compiler& compiler, const FieldDef& field, const std::vec
       });
   if (relation != ShapeQuery::DISJOINT) return related;
   BoolClauses others;
-  others.filter.push_back(filter_weight([&snapshot = compiler.snapshot(), name = field.name](size_t segment) {
+  others.filter.push_back(filter_weight(compiler, [&snapshot = compiler.snapshot(), name = field.name](size_t segment) {
     const Column* column = snapshot.segment(segment).column(name);
     return column == nullptr ? nullptr : exists_scorer(*column);
   }));

@@ -32,7 +32,7 @@ class JoinWeight final : public Weight {
     Compiler inner(context_, has_scores());
     BoolClauses clauses;
     clauses.must.push_back(inner.compile(query, 1));
-    clauses.filter.push_back(filter_weight([this](size_t segment) { return from_.scorer(segment); }));
+    clauses.filter.push_back(filter_weight(inner, [this](size_t segment) { return from_.scorer(segment); }));
     clauses.filter.back()->set_description(context_.schema().join()->field->name + ":" + from);
     query_ = bool_weight(inner, std::move(clauses));
   }

@@ -45,35 +45,38 @@ const FieldDef& seq_no_field() {
   return field;
 }
 
-WeightPtr seq_no_weight(const Snapshot& snapshot, int64_t low, int64_t high) {
-  return filter_weight([&snapshot, low, high](size_t segment) -> std::unique_ptr<Scorer> {
-    // A sort has loaded this column. With its zone map, reading a shard page by page takes linear time.
-    if (const Column* column = snapshot.segment(segment).column("_seq_no"); column != nullptr && low <= high)
-      return range_scorer(*column, low, high);
-    return std::make_unique<SeqNoScorer>(snapshot.segment(segment), low, high);
-  });
+WeightPtr seq_no_weight(const Compiler& compiler, int64_t low, int64_t high) {
+  return filter_weight(
+      compiler, [&snapshot = compiler.snapshot(), low, high](size_t segment) -> std::unique_ptr<Scorer> {
+        // A sort has loaded this column. With its zone map, reading a shard page by page takes linear time.
+        if (const Column* column = snapshot.segment(segment).column("_seq_no"); column != nullptr && low <= high)
+          return range_scorer(*column, low, high);
+        return std::make_unique<SeqNoScorer>(snapshot.segment(segment), low, high);
+      });
 }
 
 // Nested documents have the id of the document around them.
 WeightPtr ids_weight(Compiler& compiler, std::vector<std::string> ids, float boost) {
-  return constant_score_weight(filter_weight([&snapshot = compiler.snapshot(), nested = compiler.context().nested,
-                                              ids = std::move(ids)](size_t segment) -> std::unique_ptr<Scorer> {
-                                 const SegmentReader& documents =
-                                     (nested == nullptr ? snapshot : *snapshot.nested("")).segment(segment);
-                                 std::optional<NestedParents> parents;
-                                 if (nested != nullptr) parents.emplace(snapshot, segment, *nested, nullptr);
-                                 auto found = std::make_shared<DocSet>(snapshot.segment(segment).max_doc());
-                                 for (const std::string& id : ids) {
-                                   auto doc = documents.find_id(id);
-                                   if (!doc) continue;
-                                   const NestedParents::Range own{*doc, *doc + 1};
-                                   for (auto [each, end] = parents ? parents->nested_of(own) : own; each < end; ++each)
-                                     found->add(each);
-                                 }
-                                 found->finish();
-                                 return doc_set_scorer(std::move(found));
-                               }),
-                               boost);
+  return constant_score_weight(
+      filter_weight(compiler,
+                    [&snapshot = compiler.snapshot(), nested = compiler.context().nested,
+                     ids = std::move(ids)](size_t segment) -> std::unique_ptr<Scorer> {
+                      const SegmentReader& documents =
+                          (nested == nullptr ? snapshot : *snapshot.nested("")).segment(segment);
+                      std::optional<NestedParents> parents;
+                      if (nested != nullptr) parents.emplace(snapshot, segment, *nested, nullptr);
+                      auto found = std::make_shared<DocSet>(snapshot.segment(segment).max_doc());
+                      for (const std::string& id : ids) {
+                        auto doc = documents.find_id(id);
+                        if (!doc) continue;
+                        const NestedParents::Range own{*doc, *doc + 1};
+                        for (auto [each, end] = parents ? parents->nested_of(own) : own; each < end; ++each)
+                          found->add(each);
+                      }
+                      found->finish();
+                      return doc_set_scorer(std::move(found));
+                    }),
+      boost);
 }
 
 }  // namespace
@@ -114,8 +117,7 @@ WeightPtr computed_values_weight(Compiler& compiler, const std::string& field, s
   }
   std::vector<WeightPtr> matching;
   for (const v1::Value* value : values) {
-    if (auto seq_no = point_of(seq_no_field(), *value))
-      matching.push_back(seq_no_weight(compiler.snapshot(), *seq_no, *seq_no));
+    if (auto seq_no = point_of(seq_no_field(), *value)) matching.push_back(seq_no_weight(compiler, *seq_no, *seq_no));
   }
   if (matching.empty()) return match_none_weight();
   return constant_score_weight(disjunction_weight(compiler, std::move(matching)), boost);
@@ -129,7 +131,7 @@ WeightPtr match_computed(Compiler& compiler, const std::string& field, const v1:
 WeightPtr seq_no_range_weight(Compiler& compiler, const v1::RangeQuery& query, float boost) {
   ValueRange bounds = value_range(seq_no_field(), query, compiler.context().now_millis);
   if (bounds.empty) bounds = {0, -1, true};
-  return constant_score_weight(seq_no_weight(compiler.snapshot(), bounds.low, bounds.high), boost);
+  return constant_score_weight(seq_no_weight(compiler, bounds.low, bounds.high), boost);
 }
 
 }  // namespace diagon

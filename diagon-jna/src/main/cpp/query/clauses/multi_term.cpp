@@ -166,7 +166,9 @@ PatternPtr regexp_pattern(std::string_view pattern, const RegexpOptions& options
 }
 
 WeightPtr pattern_weight(Compiler& compiler, const FieldDef& field, PatternPtr pattern, float boost) {
-  return constant_score_weight(std::make_unique<PatternWeight>(compiler.context(), field, std::move(pattern)), boost);
+  WeightPtr weight = std::make_unique<PatternWeight>(compiler.context(), field, std::move(pattern));
+  if (!field.has_terms()) weight = visible_matches_weight(compiler, std::move(weight));
+  return constant_score_weight(std::move(weight), boost);
 }
 
 WeightPtr multi_term_weight(Compiler& compiler, const FieldDef& field, PatternPtr pattern, float boost,

@@ -149,6 +149,7 @@ WeightPtr source_phrase_weight(Compiler& compiler, const FieldDef& field,
   if (candidates->matches_nothing()) return match_none_weight();
 
   return filter_weight(
+      compiler,
       [&context = compiler.context(), &field, candidates, terms, slots = phrase_slots(terms, positions, slop),
        slop](size_t segment) -> std::unique_ptr<Scorer> {
         auto approximation = candidates->scorer(segment);

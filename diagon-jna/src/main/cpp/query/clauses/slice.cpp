@@ -69,7 +69,7 @@ WeightPtr compile_slice(Compiler& compiler, const v1::SliceQuery& query) {
     if (!field->doc_values || field->column_kind() == Column::Kind::kOrdinal)
       reject_argument("cannot load numeric doc values on " + query.field());
   }
-  return filter_weight([&snapshot = compiler.snapshot(), field, query](size_t segment) {
+  return filter_weight(compiler, [&snapshot = compiler.snapshot(), field, query](size_t segment) {
     return std::make_unique<SliceScorer>(snapshot.segment(segment), field, query.id(), query.max());
   });
 }

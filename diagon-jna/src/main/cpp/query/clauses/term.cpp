@@ -173,7 +173,7 @@ WeightPtr bitmap_weight(Compiler& compiler, const FieldDef& field, const std::st
         *column, [values, base, mask](uint64_t code) { return values->contains((base + code) & mask); },
         column->docs_with_value);
   };
-  return constant_score_weight(filter_weight(std::move(scorer)), boost);
+  return constant_score_weight(filter_weight(compiler, std::move(scorer)), boost);
 }
 
 }  // namespace

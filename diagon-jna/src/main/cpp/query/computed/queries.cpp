@@ -48,11 +48,11 @@ WeightPtr compile_computed(Compiler& compiler, const v1::Program& spec) {
     };
     return std::make_unique<TwoPhaseScorer>(snapshot.segment(segment), nullptr, TwoPhaseScorer::Scores::kNone, verify);
   };
-  return filter_weight(scorer, {}, false);
+  return filter_weight(compiler, scorer, {}, false);
 }
 
 WeightPtr compile_doc_range(Compiler& compiler, const v1::DocRangeQuery& range) {
-  return filter_weight([&snapshot = compiler.snapshot(), range](size_t segment) -> std::unique_ptr<Scorer> {
+  return filter_weight(compiler, [&snapshot = compiler.snapshot(), range](size_t segment) -> std::unique_ptr<Scorer> {
     const uint32_t base = snapshot.base_of(segment), end = base + snapshot.segment(segment).max_doc();
     const uint32_t from = std::clamp(range.from(), base, end), to = std::clamp(range.to(), from, end);
     if (from == to) return nullptr;
@@ -66,7 +66,7 @@ WeightPtr compile_doc_list(Compiler& compiler, const v1::DocListQuery& list) {
     return shard.index() == snapshot.name().index && shard.number() == snapshot.name().number;
   });
   if (own == list.shards().end()) return match_none_weight();
-  return filter_weight([&snapshot, docs = own->docs()](size_t segment) -> std::unique_ptr<Scorer> {
+  return filter_weight(compiler, [&snapshot, docs = own->docs()](size_t segment) -> std::unique_ptr<Scorer> {
     const uint32_t base = snapshot.base_of(segment), max_doc = snapshot.segment(segment).max_doc();
     auto found = std::make_shared<DocSet>(max_doc);
     for (uint32_t doc : docs) {

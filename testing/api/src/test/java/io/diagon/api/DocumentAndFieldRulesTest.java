@@ -8,6 +8,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -196,6 +197,36 @@ class DocumentAndFieldRulesTest extends SecureClusterTest {
         """)
     void actionsThatCouldRevealHiddenDataAreRefused(String method, String path, String body) {
         assertThat(reader.status(method, path, body)).isEqualTo(403);
+    }
+
+    /** The second clause fails if it gets a scorer, which depends on the matches of the first. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'term': {'amount': %d}}",
+                "{'terms': {'amount': [1, %d]}}",
+                "{'range': {'amount': {'gte': %d}}}",
+                "{'prefix': {'code': '%d'}}",
+                "{'match': {'code': '%d'}}"
+            })
+    void noErrorShowsTheValueOfAHiddenDocument(String guess) {
+        ADMIN.send("PUT", "/amounts", """
+            {"mappings": {"properties": {"code": {"type": "keyword", "index": false}, "team": {"type": "keyword"}}}}""");
+        ADMIN.ok("POST", "/amounts/_bulk?refresh=true", """
+            {"index": {"_id": "1", "routing": "a"}}
+            {"level": 1, "amount": 5, "code": "5", "team": "a"}
+            {"index": {"_id": "2", "routing": "a"}}
+            {"level": 2, "amount": 7, "code": "7", "team": "a"}
+            """);
+        Client bisector = user("bisector", """
+            {"index_permissions": [{"index_patterns": ["amounts"], "allowed_actions": ["read"],
+              "dls": "{\\"term\\": {\\"level\\": 1}}"}]}""");
+        String search = ("{'query': {'bool': {'filter': [" + guess + ", {'span_term': {'team': 'a'}}]}}}").replace('\'', '"');
+        String path = "/amounts/_search?routing=a";
+
+        assertThat(bisector.status("POST", path, search.formatted(5))).isEqualTo(400);
+        assertThat(bisector.status("POST", path, search.formatted(7))).isEqualTo(200);
+        assertThat(bisector.status("POST", path, search.formatted(8))).isEqualTo(200);
     }
 
     @Test
