@@ -37,12 +37,16 @@ final class ScriptCalls implements ScriptHost {
     /** A block brings the columns that its script has read before, so it mostly needs one round trip. */
     private static final int MAX_SENT_COLUMNS = 16;
 
+    /** Of all scripts together: a percolator opens any number of them, and no account pays for the names. */
+    private static final int MAX_KEPT_NAMES = 1024;
+
     private static final long CHECK_MILLIS = 50;
 
     private final FrameSocket socket;
     private final RequestBreaker messages;
     private final BooleanSupplier isOverdue;
     private final Map<Integer, List<String>> columnsByHandle = new HashMap<>();
+    private int keptNames;
     /** Pays for the last reply, until the engine has copied it. */
     private RequestMemory memory;
     /** After a failure, the socket is in the middle of a call. */
@@ -97,7 +101,7 @@ final class ScriptCalls implements ScriptHost {
             if (isOverdue.getAsBoolean()) {
                 throw Sandbox.outOfTime();
             }
-            List<String> known = columnsByHandle.computeIfAbsent(call.getHandle(), _ -> new ArrayList<>());
+            List<String> known = columnsByHandle.getOrDefault(call.getHandle(), new ArrayList<>());
             ScriptCall.Builder first = call.toBuilder();
             if (call.hasRun()) {
                 known.forEach(name -> first.getRunBuilder().addColumns(columns.read(name, 0, memory)));
@@ -105,8 +109,11 @@ final class ScriptCalls implements ScriptHost {
             ScriptReply reply = exchange(first.build(), ScriptReply.parser());
             while (reply.hasRead()) {
                 ScriptReply.Read read = reply.getRead();
-                if (read.getFrom() == 0 && known.size() < MAX_SENT_COLUMNS && isShort(read.getNameBytes())) {
+                boolean hasRoom = known.size() < MAX_SENT_COLUMNS && keptNames < MAX_KEPT_NAMES;
+                if (read.getFrom() == 0 && hasRoom && isShort(read.getNameBytes())) {
                     known.add(read.getName());
+                    columnsByHandle.put(call.getHandle(), known);
+                    keptNames++;
                 }
                 reply = exchange(columns.read(read.getName(), read.getFrom(), memory), ScriptReply.parser());
             }

@@ -2,6 +2,7 @@ package io.diagon.analysis;
 
 import com.google.common.base.Suppliers;
 import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import io.diagon.analysis.worker.TextService;
 import io.diagon.block.ScriptHost;
@@ -153,8 +154,14 @@ public final class TextWorker {
         try (RequestMemory memory = messages.open()) {
             memory.add(work.getSerializedSize(), "<worker_call>");
             socket.send(work.toByteString());
-            CodedInputStream result = socket.receive(memory).newCodedInput();
-            result.enableAliasing(true);
+            ByteString frame = socket.receive(memory);
+            // An update keeps its source, and pays only for that. A view would keep the results of all others too.
+            boolean copies = work.hasUpdates();
+            if (copies) {
+                memory.add(frame.size(), "<worker_result>");
+            }
+            CodedInputStream result = frame.newCodedInput();
+            result.enableAliasing(!copies);
             return TextWorkResult.parseFrom(result);
         }
     }

@@ -55,6 +55,9 @@ final class ScriptedUpdateCalls {
         List<WriteOperation> sent = new ArrayList<>();
         for (int i = 0, bytes = 0; i < current.size() && bytes < CALL_BYTES; i++) {
             WriteOperation operation = operations.get(i);
+            if (i > 0 && operation.hasIfSeqNo()) {
+                break; // after a conflict nobody would take the result, or pay for it
+            }
             if (operation.getUpdate().hasScript()
                     && (current.get(i).getFound() || operation.getUpdate().getScriptedUpsert())) {
                 try {

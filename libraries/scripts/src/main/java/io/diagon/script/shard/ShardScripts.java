@@ -39,6 +39,11 @@ public final class ShardScripts {
     /** Asking for the allocated bytes takes longer than a short run. */
     private static final int SHORT_RUNS_PER_CHECK = 16;
 
+    /** The heap of an open script, without its code and parameters. */
+    private static final int OPEN_BYTES = 3 << 10;
+    /** Scripts that keep less together can not fill the heap. */
+    private static final int SMALL_BYTES = 1 << 20;
+
     private final Scripts scripts;
     private final int salt;
     private final List<Opened> opened = new ArrayList<>();
@@ -75,9 +80,9 @@ public final class ShardScripts {
         return reply.build();
     }
 
-    /** Whether a script may keep memory from one block to the next. */
+    /** Whether the scripts may keep much memory from one block to the next. A percolator opens any number of them. */
     public boolean hasState() {
-        return hasState;
+        return hasState || paramsBytes + (long) opened.size() * OPEN_BYTES > SMALL_BYTES;
     }
 
     private void open(ScriptCall.Open open) {

@@ -29,6 +29,21 @@ class ShardScriptsTest {
     }
 
     @Test
+    void manyOpenScriptsCanBeBlamedForAFullHeap() {
+        ShardScripts scripts = new ShardScripts(Scripts.ofResolved(), ShardId.getDefaultInstance());
+        ScriptCall.Builder open = ScriptCall.newBuilder();
+        Script.Builder script = open.getOpenBuilder().getFieldBuilder().getScriptBuilder();
+        script.setLang("painless").setSource("1");
+        Supplier<ScriptReply> answer = () -> scripts.answer(open.build(), (_, _) -> ScriptColumn.getDefaultInstance());
+        assertThat(answer.get().hasOpened()).isTrue();
+        assertThat(scripts.hasState()).isFalse();
+        for (int i = 0; i < 1000; i++) {
+            assertThat(answer.get().hasOpened()).isTrue();
+        }
+        assertThat(scripts.hasState()).isTrue();
+    }
+
+    @Test
     void theParametersOfAllScriptsCountWithTheirHeap() {
         ShardScripts scripts = new ShardScripts(Scripts.ofResolved(), ShardId.getDefaultInstance());
         String params = "{\"p\": [" + "null,".repeat((int) (Sandbox.MAX_BYTES / 120)) + "null]}";

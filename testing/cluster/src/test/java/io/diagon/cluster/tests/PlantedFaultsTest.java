@@ -130,6 +130,24 @@ class PlantedFaultsTest {
         }
     }
 
+    /** Each long script ends a call of the worker. Its large result is dropped, and the small one before it stays. */
+    @Test
+    void inTheResultsOfUpdates() {
+        String source = "def s = '" + "a".repeat(23) + "'; for (int i = 0; i < 13; i++) { s += s } ctx.op = s;";
+        String script = "{\"script\": {\"lang\": \"painless\", \"source\": \"%s//\"}}";
+        cluster.rest().put("/_scripts/long", script.formatted(source + " ".repeat(65_500 - source.length())));
+        sender.put("/" + name, "");
+        StringBuilder bulk = new StringBuilder();
+        for (int id = 0; id < 5200; id++) {
+            bulk.append("{\"update\": {\"_id\": \"" + id + "\"}}\n")
+                    .append("{\"scripted_upsert\": true, \"upsert\": {\"a\": 0}, \"script\": ")
+                    .append(id % 2 == 0 ? "\"ctx._source.a = 1\"}\n" : "{\"id\": \"long\"}}\n");
+        }
+
+        Response response = sender.send("POST", "/" + name + "/_bulk?filter_path=errors", bulk.toString());
+        assertThat(response.status()).isEqualTo(200);
+    }
+
     /** The sandbox sees none of these. */
     @ParameterizedTest
     @ValueSource(
