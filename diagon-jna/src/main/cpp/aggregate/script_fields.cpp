@@ -51,8 +51,9 @@ class StreamedScriptAggregator final : public Aggregator {
   }
   void collect(std::span<const uint32_t> docs, const uint32_t* owners) override {
     auto& streaming = dynamic_cast<StreamingAggregator&>(*aggregator_);
-    for (size_t from = 0; from < docs.size(); from += DIAGON_SCRIPT_BLOCK) {
-      const auto block = docs.subspan(from, std::min<size_t>(DIAGON_SCRIPT_BLOCK, docs.size() - from));
+    for (size_t from = 0, count; from < docs.size(); from += count) {
+      count = std::min(script_.block_size(), docs.size() - from);
+      const auto block = docs.subspan(from, count);
       const ScriptResults results(script_.values(segment_, block, scores_ == nullptr ? nullptr : scores_->of(block)),
                                   kind_, block.size());
       streaming.collect_results(results, block, owners == nullptr ? nullptr : owners + from);

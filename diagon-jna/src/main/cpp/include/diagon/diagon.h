@@ -207,7 +207,7 @@ enum {
   DIAGON_SCRIPT_RUN,    /* runs it for the documents */
   DIAGON_SCRIPT_COMBINE /* scripted_metric: returns the state of the bucket buckets[0] */
 };
-#define DIAGON_SCRIPT_BLOCK 1024
+#define DIAGON_SCRIPT_BLOCK 4096
 
 typedef struct diagon_script_call {
   int64_t operation;

@@ -34,8 +34,8 @@ class DerivedWeight final : public Weight {
  private:
   uint32_t verify(size_t segment, uint32_t* docs, double* scores, uint32_t count) const {
     uint32_t kept = 0;
-    for (uint32_t from = 0; from < count; from += DIAGON_SCRIPT_BLOCK) {
-      const auto index = field_->index(segment, {docs + from, std::min<size_t>(DIAGON_SCRIPT_BLOCK, count - from)});
+    for (uint32_t from = 0; from < count; from += kSmallScriptBlock) {
+      const auto index = field_->index(segment, {docs + from, std::min<size_t>(kSmallScriptBlock, count - from)});
       const WeightPtr weight = Compiler(index->context, true).compile(query_, boost_);
       const auto matches = weight->scorer(0);
       for (uint32_t at = matches == nullptr ? kNoMoreDocs : matches->seek(0); at != kNoMoreDocs;

@@ -36,7 +36,7 @@ v1::FieldType infer_type(const QueryContext& context, const v1::DerivedField& de
   for (size_t segment = 0; segment < context.snapshot.segment_count(); ++segment) {
     const SegmentReader& reader = context.snapshot.segment(segment);
     std::vector<uint32_t> docs;
-    for (uint32_t doc = 0; doc < reader.max_doc() && docs.size() < DIAGON_SCRIPT_BLOCK; ++doc) {
+    for (uint32_t doc = 0; doc < reader.max_doc() && docs.size() < kSmallScriptBlock; ++doc) {
       if (reader.is_live(doc)) docs.push_back(doc);
     }
     const v1::ScriptValues values = script.values(segment, docs, nullptr);

@@ -39,7 +39,7 @@ class DerivedField {
   const v1::DerivedField& definition() const noexcept { return definition_; }
   const FieldDef& field() const noexcept { return schema_->fields().begin()->second; }
 
-  // Both take at most DIAGON_SCRIPT_BLOCK documents, and fail with kScript. The values are JSON.
+  // Both take at most kSmallScriptBlock documents, and fail with kScript. The values are JSON.
   v1::ScriptValues values(size_t segment, std::span<const uint32_t> docs) const;
   // Fails with kMapperParsing if a value has another type. Without documents, the index has no segment.
   std::unique_ptr<const Index> index(size_t segment, std::span<const uint32_t> docs) const;

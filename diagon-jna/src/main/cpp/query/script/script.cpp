@@ -51,6 +51,10 @@ void Script::invoke(int64_t operation, ScriptCall& call) const {
   call.operation = operation;
   call.handle = *handle_;
   call_host(call);
+  constexpr uint64_t kSmallDocumentBytes = 256;
+  const auto documents = static_cast<uint64_t>(call.count);
+  if (documents >= kSmallScriptBlock)
+    block_size_ = call.reserved_bytes() <= kSmallDocumentBytes * documents ? DIAGON_SCRIPT_BLOCK : kSmallScriptBlock;
 }
 
 bool Script::needs_scores() const {
@@ -60,8 +64,9 @@ bool Script::needs_scores() const {
 
 void Script::run_blocks(size_t segment, std::span<const uint32_t> docs, const double* scores, const uint32_t* buckets,
                         double* out) const {
-  for (size_t from = 0; from < docs.size(); from += DIAGON_SCRIPT_BLOCK) {
-    ScriptCall call(context_, segment, docs.subspan(from, std::min<size_t>(DIAGON_SCRIPT_BLOCK, docs.size() - from)));
+  for (size_t from = 0, count; from < docs.size(); from += count) {
+    count = std::min(block_size_, docs.size() - from);
+    ScriptCall call(context_, segment, docs.subspan(from, count));
     if (scores != nullptr) call.scores = scores + from;
     if (buckets != nullptr) call.buckets = buckets + from;
     if (out != nullptr) call.numbers = out + from;

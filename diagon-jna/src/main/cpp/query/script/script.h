@@ -11,6 +11,9 @@ namespace diagon {
 
 class ScriptCall;
 
+// The documents of a call whose columns or results may be large.
+inline constexpr size_t kSmallScriptBlock = 1024;
+
 void set_script_host(diagon_script_host host) noexcept;
 bool has_script_host() noexcept;
 // Fails with kScriptHostRequired if this thread has no host.
@@ -25,10 +28,13 @@ class Script {
 
   const QueryContext& context() const noexcept { return context_; }
   bool needs_scores() const;
+  // The documents for the next call. Each call is a round trip to the worker, so blocks grow if their columns are
+  // small.
+  size_t block_size() const noexcept { return block_size_; }
   // Writes one number for each document: 0 or 1 for a filter, NaN if a WASM function lacks an argument. In all methods,
   // scores may be null.
   void numbers(size_t segment, std::span<const uint32_t> docs, const double* scores, double* out) const;
-  // Takes at most DIAGON_SCRIPT_BLOCK documents. The values of a score script are the texts of its explanations.
+  // Takes at most block_size() documents. The values of a score script are the texts of its explanations.
   v1::ScriptValues values(size_t segment, std::span<const uint32_t> docs, const double* scores) const;
   // For scripts that read no document. Runs once for each `width` arguments, and returns the results.
   std::vector<double> evaluate(std::span<const double> arguments, size_t width) const;
@@ -46,6 +52,7 @@ class Script {
   std::string encoded_;
   mutable std::optional<int64_t> handle_;
   mutable bool needs_scores_ = false;
+  mutable size_t block_size_ = kSmallScriptBlock;
 };
 
 }  // namespace diagon

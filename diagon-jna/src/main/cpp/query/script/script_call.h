@@ -23,6 +23,8 @@ class ScriptCall final : public diagon_script_call {
   // ..type or ..stored, and a field. Stored values and sources are valid until the next read of either.
   diagon_script_column read(const std::string& field, uint32_t from, uint32_t length, StoredFieldReader read_stored);
 
+  uint64_t reserved_bytes() const noexcept { return reserved_; }
+
   std::span<const double> arguments;  // of Script::evaluate
   v1::ScriptValues returned;
 

@@ -126,7 +126,7 @@ const FieldDef& ScriptedSnapshot::compute(FieldDef definition, const std::vector
     if (docs[segment].empty()) continue;
     ColumnBuilder column(*field, *context_.memory);
     for (std::span<const uint32_t> left = docs[segment]; !left.empty();) {
-      auto block = left.first(std::min<size_t>(left.size(), DIAGON_SCRIPT_BLOCK));
+      auto block = left.first(std::min<size_t>(left.size(), kSmallScriptBlock));
       add_block(segment, block, column);
       left = left.subspan(block.size());
     }

@@ -72,9 +72,9 @@ public final class BlockColumn {
         return first;
     }
 
-    /** Appends the {@link #bits} of all values of the block. The buffer must have room for them. */
-    public void copyBits(LongBuffer out) {
-        out.put(values);
+    /** Appends the {@link #bits} of these values. The buffer must have room for them. */
+    public void copyBits(int index, int count, LongBuffer out) {
+        out.put(values, index, count);
     }
 
     /** Converts a numeric value, also an unsigned long. The index counts values, not documents. */

@@ -105,10 +105,13 @@ public final class FrameSocket implements AutoCloseable {
             frame.copyTo(out);
             return;
         }
-        flush();
-        for (int at = 0; at < frame.size(); at += TRANSFER_BYTES) {
-            write(frame.substring(at, Math.min(at + TRANSFER_BYTES, frame.size()))
-                    .asReadOnlyByteBuffer());
+        try {
+            out.flip(); // leaves with the first part, which saves waking the other side for the length alone
+            for (int at = 0; at < frame.size(); at += TRANSFER_BYTES) {
+                write(out, frame.substring(at, Math.min(at + TRANSFER_BYTES, frame.size())).asReadOnlyByteBuffer());
+            }
+        } finally {
+            out.clear();
         }
     }
 
@@ -120,9 +123,9 @@ public final class FrameSocket implements AutoCloseable {
         }
     }
 
-    private void write(ByteBuffer bytes) throws IOException {
-        while (bytes.hasRemaining()) {
-            channel.write(bytes);
+    private void write(ByteBuffer... parts) throws IOException {
+        while (parts[parts.length - 1].hasRemaining()) {
+            channel.write(parts);
         }
     }
 

@@ -31,6 +31,9 @@ public final class WasmCall {
     private static final Set<ValueFormat.Kind> NO_NUMBERS =
             Set.of(ValueFormat.Kind.STRING, ValueFormat.Kind.IP, ValueFormat.Kind.GEO_POINT);
 
+    /** Of one call. A module may rely on it. */
+    private static final int MAX_DOCUMENTS = 1024;
+
     private final WasmFunction function;
     private final List<Parameter> parameters;
     private final Memory memory;
@@ -71,7 +74,14 @@ public final class WasmCall {
      * least.
      */
     public void evaluate(DocumentBlock block, double[] results) {
-        int count = prepare(block.size());
+        Arrays.fill(results, 0, block.size(), Double.NaN);
+        for (int from = 0; from < block.size(); from += MAX_DOCUMENTS) {
+            evaluate(block, from, results);
+        }
+    }
+
+    private void evaluate(DocumentBlock block, int from, double[] results) {
+        int count = prepare(from, Math.min(MAX_DOCUMENTS, block.size() - from));
         List<@Nullable BlockColumn> columns = new ArrayList<>();
         for (Parameter parameter : parameters) {
             BlockColumn column = column(parameter, block);
@@ -81,7 +91,6 @@ public final class WasmCall {
             }
         }
         int documents = count;
-        Arrays.fill(results, 0, block.size(), Double.NaN);
         call(documents, results, index -> fill(parameters.get(index), columns.get(index), documents));
     }
 
@@ -103,17 +112,17 @@ public final class WasmCall {
             }
         }
         double[] result = {0};
-        call(prepare(1), result, index -> fill(values.get(index), null, 1));
+        call(prepare(0, 1), result, index -> fill(values.get(index), null, 1));
         return typed(result[0]);
     }
 
-    private int prepare(int documents) {
+    private int prepare(int from, int documents) {
         if (complete.length < documents) {
             complete = new int[documents];
             words = ByteBuffer.allocate(documents * Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
         }
         for (int i = 0; i < documents; i++) {
-            complete[i] = i;
+            complete[i] = from + i;
         }
         free = start;
         return documents;
@@ -179,8 +188,8 @@ public final class WasmCall {
         boolean hasSameBits = column != null
                 && parameter.type()
                         == (column.kind() == ValueFormat.Kind.DOUBLE ? ParameterType.DOUBLE : ParameterType.LONG);
-        if (column != null && hasSameBits && column.isDense() && complete[count - 1] == count - 1) {
-            column.copyBits(words.asLongBuffer());
+        if (column != null && hasSameBits && column.isDense() && complete[count - 1] - complete[0] == count - 1) {
+            column.copyBits(complete[0], count, words.asLongBuffer());
             return;
         }
         long missing = word(parameter);
