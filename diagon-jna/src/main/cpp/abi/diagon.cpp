@@ -224,9 +224,7 @@ int32_t guarded_read(F&& body, const volatile int32_t* cancelled = nullptr) noex
 
 // A replay needs no admission, because the node has held its operations before.
 void admit(const WriteBatch& batch) {
-  if (batch.origin() != PRIMARY) return;
-  MemoryOwner::current->admit(diagon::MemoryCategory::kWriteBuffers, 0);
-  AllocationGuard::admit_growth();
+  if (batch.origin() == PRIMARY) AllocationGuard::admit_growth();
 }
 
 template <typename Message>

@@ -88,9 +88,26 @@ std::vector<IdKey> ids_of(const Messages& messages) {
   return ids;
 }
 
+// Throws std::bad_alloc if the index has no memory left for a write. Otherwise only admitted writes would drop expired
+// tombstones and write a full buffer, so the shard does that before it refuses.
+void admit_for_owner(const v1::WriteBatch& batch, Shard& shard, std::mutex& state_mutex, Tombstones& tombstones) {
+  const MemoryOwner* owner = MemoryOwner::current;
+  if (owner == nullptr || batch.origin() != v1::PRIMARY) return;
+  try {
+    owner->admit(MemoryCategory::kWriteBuffers, 0);
+  } catch (const std::bad_alloc&) {
+    std::unique_lock state(state_mutex);
+    tombstones.prune_oldest(batch.now_millis() - kTombstoneMillis);
+    state.unlock();
+    shard.refresh();
+    owner->admit(MemoryCategory::kWriteBuffers, 0);
+  }
+}
+
 }  // namespace
 
 std::shared_ptr<PreparedBatch> Shard::prepare(v1::WriteBatch batch, QueryIndexer index_query) {
+  admit_for_owner(batch, *this, state_mutex_, tombstones_);
   if (is_buffer_full(max_buffer_bytes_)) {
     try {
       const std::unique_lock refreshing(refresh_mutex_, std::try_to_lock);
@@ -103,6 +120,7 @@ std::shared_ptr<PreparedBatch> Shard::prepare(v1::WriteBatch batch, QueryIndexer
 }
 
 v1::WriteBatchResult Shard::write(v1::WriteBatch batch, QueryIndexer index_query, PreparedBatch* prepared) {
+  admit_for_owner(batch, *this, state_mutex_, tombstones_);
   const FeatureLevelScope level(batch.feature_level());
   const auto tokens = prepared == nullptr ? prepare_tokens(*schema(), batch) : nullptr;
   const AnalysisScope scope(prepared == nullptr ? tokens.get() : prepared->tokens(), batch.origin() != v1::PRIMARY);

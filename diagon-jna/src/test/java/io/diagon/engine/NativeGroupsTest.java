@@ -72,6 +72,18 @@ class NativeGroupsTest {
     }
 
     @Test
+    void expiredTombstonesStopNoWrites(@TempDir Path directory) {
+        NativeShardEngine.limitMemory(LIMIT, 0);
+        try (ShardEngine engine = open(directory, "team")) {
+            engine.write(operations(WriteOperation.Type.DELETE, 0, 10_000).build());
+            WriteBatch.Builder next = operations(WriteOperation.Type.INDEX, 10_000, 1);
+
+            WriteResult result = engine.write(next.setNowMillis(61_000).build()).getResults(0);
+            assertThat(result.getOutcome()).isEqualTo(WriteResult.Outcome.CREATED);
+        }
+    }
+
+    @Test
     void aFullIndexLeavesRoomForTheOthersOfItsOwner(@TempDir Path directory) {
         NativeShardEngine.limitMemory(LIMIT, 0);
         try (ShardEngine full = open(directory.resolve("full"), "team");
