@@ -32,6 +32,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import java.io.UncheckedIOException;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -146,6 +147,17 @@ class PlantedFaultsTest {
 
         Response response = sender.send("POST", "/" + name + "/_bulk?filter_path=errors", bulk.toString());
         assertThat(response.status()).isEqualTo(200);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"master-0", "data-node-0"})
+    void inAFormOnThePortOfProbes(String node) {
+        try {
+            cluster.http(node).sendAndDiscard("PUT", "/actuator/health", new byte[140 << 20], "Content-Type", "application/x-www-form-urlencoded");
+        } catch (UncheckedIOException _) {
+            // The node has answered and closed the connection before the end of the body.
+        }
+        cluster.http(node).get("/actuator/health/liveness");
     }
 
     /** The sandbox sees none of these. */
