@@ -108,7 +108,10 @@ public final class FrameSocket implements AutoCloseable {
         try {
             out.flip(); // leaves with the first part, which saves waking the other side for the length alone
             for (int at = 0; at < frame.size(); at += TRANSFER_BYTES) {
-                write(out, frame.substring(at, Math.min(at + TRANSFER_BYTES, frame.size())).asReadOnlyByteBuffer());
+                write(
+                        out,
+                        frame.substring(at, Math.min(at + TRANSFER_BYTES, frame.size()))
+                                .asReadOnlyByteBuffer());
             }
         } finally {
             out.clear();

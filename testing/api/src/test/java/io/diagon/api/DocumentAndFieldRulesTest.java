@@ -221,7 +221,8 @@ class DocumentAndFieldRulesTest extends SecureClusterTest {
         Client bisector = user("bisector", """
             {"index_permissions": [{"index_patterns": ["amounts"], "allowed_actions": ["read"],
               "dls": "{\\"term\\": {\\"level\\": 1}}"}]}""");
-        String search = ("{'query': {'bool': {'filter': [" + guess + ", {'span_term': {'team': 'a'}}]}}}").replace('\'', '"');
+        String search =
+                ("{'query': {'bool': {'filter': [" + guess + ", {'span_term': {'team': 'a'}}]}}}").replace('\'', '"');
         String path = "/amounts/_search?routing=a";
 
         assertThat(bisector.status("POST", path, search.formatted(5))).isEqualTo(400);

@@ -32,7 +32,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
-import java.io.UncheckedIOException;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -153,7 +152,13 @@ class PlantedFaultsTest {
     @ValueSource(strings = {"master-0", "data-node-0"})
     void inAFormOnThePortOfProbes(String node) {
         try {
-            cluster.http(node).sendAndDiscard("PUT", "/actuator/health", new byte[140 << 20], "Content-Type", "application/x-www-form-urlencoded");
+            cluster.http(node)
+                    .sendAndDiscard(
+                            "PUT",
+                            "/actuator/health",
+                            new byte[140 << 20],
+                            "Content-Type",
+                            "application/x-www-form-urlencoded");
         } catch (UncheckedIOException _) {
             // The node has answered and closed the connection before the end of the body.
         }
