@@ -11,6 +11,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import java.time.Duration;
 import tools.jackson.databind.JsonNode;
 
 /** A data node keeps its documents when its worker ends. */
@@ -34,6 +35,10 @@ class TextWorkerTest {
                 .toList();
     }
 
+    private Duration cpuOfWorker() {
+        return workers().getFirst().info().totalCpuDuration().orElseThrow();
+    }
+
     private int count(String query) {
         return rest.get("/books/_count?q=" + query).get("count").asInt();
     }
@@ -45,13 +50,11 @@ class TextWorkerTest {
     {"size": 0, "aggs": {"m": {"scripted_metric": {"init_script": "state.n = 0", "combine_script": "state.n",
      "map_script": "for (int i = 0; i < %d; i++) { state.n += doc.n.value }", "reduce_script": "states[0]"}}}}""";
         rest.search("books", sum.formatted(1));
+        Duration before = cpuOfWorker();
 
         CompletableFuture<JsonNode> search =
                 CompletableFuture.supplyAsync(() -> rest.search("books", sum.formatted(20_000)));
-        Poll.until(
-                "the script runs",
-                () -> rest.text("GET", "/_cat/thread_pool/search_script?h=active", "")
-                        .contains("1"));
+        Poll.until("the script runs", () -> cpuOfWorker().minus(before).toMillis() > 500);
         workers().forEach(ProcessHandle::destroyForcibly);
 
         assertThat(search.join().at("/aggregations/m/value").asLong()).isEqualTo(5000L * 20_000);
