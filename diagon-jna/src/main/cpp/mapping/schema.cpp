@@ -6,10 +6,12 @@
 
 #include <algorithm>
 #include <bit>
+#include <cstring>
 #include <set>
 #include <utility>
 
 #include "base/allocation_guard.h"
+#include "base/cancellation.h"
 #include "base/depth_guard.h"
 #include "base/error.h"
 #include "base/text_library.h"
@@ -427,7 +429,18 @@ const FieldDef* Schema::find(std::string_view name) const {
 }
 
 std::optional<FieldDef> Schema::find_in_flat_object(std::string_view name) const {
-  for (size_t dot = name.rfind('.'); dot != std::string_view::npos && dot > 0; dot = name.rfind('.', dot - 1)) {
+  size_t dot = name.rfind('.');
+  // Each step of the last loop hashes a prefix. So for a long name, it begins at the longest prefix that is a field.
+  constexpr size_t kShortName = 256;
+  if (name.size() > kShortName) {
+    CancellationScope::check();
+    dot = 0;
+    for (const auto& known : by_name_) {
+      const size_t size = known.first.size();
+      if (size > dot && size < name.size() && name[size] == '.' && name.starts_with(known.first)) dot = size;
+    }
+  }
+  for (; dot != std::string_view::npos && dot > 0; dot = name.rfind('.', dot - 1)) {
     const FieldDef* object = find(name.substr(0, dot));
     if (object == nullptr) continue;
     if (object->paths == nullptr) return std::nullopt;
@@ -456,6 +469,7 @@ std::vector<const FieldDef*> Schema::expand(std::string_view pattern) const {
     return found;
   }
   for (const auto& [name, field] : fields_) {
+    CancellationScope::check();
     if (!field.is_hidden() && matches_wildcard(pattern, name)) found.push_back(&field);
   }
   for (const auto& [name, target] : aliases_) {
@@ -479,25 +493,27 @@ std::string_view Schema::owner(std::string_view path) const {
   return path;
 }
 
+// Takes linear time, because nothing can stop it.
 bool matches_wildcard(std::string_view pattern, std::string_view text) noexcept {
-  size_t p = 0, t = 0, star = std::string_view::npos, mark = 0;
-  while (t < text.size()) {
-    if (p < pattern.size() && pattern[p] == '*') {
-      star = p++;
-      mark = t;
-    } else if (p < pattern.size() && pattern[p] == text[t]) {
-      ++p;
-      ++t;
-    } else if (star != std::string_view::npos) {
-      // Only the last "*" needs to take more text, because it can also take the text that an earlier one could.
-      p = star + 1;
-      t = ++mark;
-    } else {
-      return false;
-    }
+  for (; !pattern.empty() && pattern.front() != '*'; pattern.remove_prefix(1), text.remove_prefix(1)) {
+    if (!text.starts_with(pattern.front())) return false;
   }
-  while (p < pattern.size() && pattern[p] == '*') ++p;
-  return p == pattern.size();
+  if (pattern.empty()) return text.empty();
+  for (; pattern.back() != '*'; pattern.remove_suffix(1), text.remove_suffix(1)) {
+    if (!text.ends_with(pattern.back())) return false;
+  }
+  // The pattern begins and ends with "*". Each part between two of them takes its first place in the text.
+  while (pattern.size() > 1) {
+    pattern.remove_prefix(1);
+    const std::string_view part = pattern.substr(0, pattern.find('*'));
+    if (part.empty()) continue;
+    if (part.size() > text.size()) return false;
+    const void* found = ::memmem(text.data(), text.size(), part.data(), part.size());
+    if (found == nullptr) return false;
+    text.remove_prefix(static_cast<size_t>(static_cast<const char*>(found) - text.data()) + part.size());
+    pattern.remove_prefix(part.size());
+  }
+  return true;
 }
 
 std::shared_ptr<const Schema> schema_of(const v1::ShardConfig& config) {

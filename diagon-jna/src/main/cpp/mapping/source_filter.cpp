@@ -9,12 +9,16 @@
 #include "base/error.h"
 #include "mapping/schema.h"
 #include "mapping/source_parser.h"
+#include "store/pages.h"
 #include "values/number.h"
 
 namespace diagon {
 namespace {
 
 using simdjson::dom::element;
+
+// Some milliseconds. The time of earlier requests says nothing about the next document.
+constexpr uint64_t kMaxStepsOfEventLoop = 5'000'000;
 
 // The includes or excludes of a filter. The stored fields of a mapping make thousands of names, so these are sorted.
 class PathPatterns {
@@ -106,6 +110,8 @@ class SourceFiltering::Filter {
       const uint64_t steps = path_.size() * (includes_.steps_per_char() + excludes_.steps_per_char());
       if (steps > steps_left_) reject_argument("the patterns of [_source] are too many or too long for the document");
       steps_left_ -= steps;
+      all_steps_ += steps;
+      if (all_steps_ > kMaxStepsOfEventLoop && NoDiskWait::is_active()) throw WorkerThreadRequired();
       const bool is_included = included || includes_.matches(path_);
       if ((is_included || value.is_object() || value.is_array()) && !excludes_.matches(path_)) {
         const size_t before = out_.size();
@@ -134,6 +140,7 @@ class SourceFiltering::Filter {
   const PathPatterns includes_, excludes_;
   const Use use_;
   uint64_t steps_left_ = 0;
+  uint64_t all_steps_ = 0;  // for all documents
   SourceParser parser_;
   std::string path_, out_;
 };

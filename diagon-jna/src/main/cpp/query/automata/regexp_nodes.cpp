@@ -5,6 +5,7 @@
 #include "base/cancellation.h"
 #include "base/error.h"
 #include "base/utf8.h"
+#include "store/pages.h"
 
 namespace diagon {
 
@@ -12,6 +13,8 @@ namespace {
 
 // Creating a node takes about as long as visiting this many.
 constexpr uint64_t kWorkPerNewNode = 32;
+// Some milliseconds.
+constexpr uint64_t kMaxWorkOfEventLoop = 50'000;
 // The memory of a node and of its entry in known_.
 constexpr uint64_t kNodeBytes = 128;
 // Memory is reserved for this many nodes at a time.
@@ -27,6 +30,7 @@ RegexpNodes::RegexpNodes(MemoryBudget* memory) : memory_(memory) {
 void RegexpNodes::work(uint64_t steps) {
   work_ += steps;
   if (work_ > max_work_) give_up();
+  if (work_ > kMaxWorkOfEventLoop && NoDiskWait::is_active()) throw WorkerThreadRequired();
 }
 
 void RegexpNodes::give_up() const {
@@ -149,6 +153,8 @@ RegexpNodes::Id RegexpNodes::complement(Id a) {
 }
 
 RegexpNodes::Id RegexpNodes::repeat(Id a, int min, int max) {
+  // The loops below would count no work for these.
+  if (a == kEmptyString || a == kMatchNothing) return min == 0 ? Id{kEmptyString} : a;
   Id result = max < 0 ? star(a) : kEmptyString;
   // Optional copies nest as (a(a)?)?. With a?a? any copy could match first, and a derivative would list them all.
   for (int i = min; i < max; ++i) result = alternation({kEmptyString, concat(a, result)});

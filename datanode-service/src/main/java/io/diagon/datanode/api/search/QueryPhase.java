@@ -54,6 +54,8 @@ public final class QueryPhase {
             ShardSearchResponse.newBuilder().setTimedOut(true).build().toByteString();
     /** A search that takes this long on the calling thread is stopped and starts again in the pool. */
     private static final long CALLER_MILLIS = 10;
+    /** A larger request never runs there, because the engine cannot stop in the middle of a clause. */
+    private static final int CALLER_BYTES = 64 << 10;
 
     /**
      * A request has at most this many tasks. More would spread its work better, but one request over many indices would
@@ -285,6 +287,9 @@ public final class QueryPhase {
          */
         boolean runIfShort(int count) {
             if (shared.request.getShape() == 0 || shared.timeFilter != null) { // time ranges may need the disk
+                return false;
+            }
+            if (shared.request.getShardSearchRequest().size() > CALLER_BYTES) {
                 return false;
             }
             try {
