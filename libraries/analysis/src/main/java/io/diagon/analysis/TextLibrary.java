@@ -176,6 +176,9 @@ public final class TextLibrary {
 
     private static void parse(TextRequest.Date date, TextResponse.Builder response) {
         DateFormat format = DateFormat.of(date.getFormat(), date.getLocale());
+        if (format.hasZoneNames()) {
+            TextCaller.requireMayWait();
+        }
         ZoneId zone = date.getTimeZone().isEmpty() ? ZoneOffset.UTC : ZoneId.of(date.getTimeZone());
         Instant time = date.hasText() ? format.parse(date.getText(), zone, date.getRoundUp()) : null;
         if (time != null) {

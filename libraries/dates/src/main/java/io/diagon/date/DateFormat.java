@@ -47,6 +47,11 @@ public final class DateFormat {
     /** No format writes a longer date. Each attempt to parse a text copies it. */
     private static final int MAX_TEXT_LENGTH = 16 * MAX_LENGTH;
 
+    /** For each name of a zone in a pattern, the JDK builds a tree of all names. That takes 300 KB and milliseconds. */
+    private static final int MAX_ZONE_NAMES = 40;
+    /** Such a name counts like so many characters in the cache. */
+    private static final int ZONE_NAME_LENGTH = 250;
+
     private record Key(String patterns, String locale) {}
 
     private static final Map<Key, DateFormat> CACHE = new ConcurrentHashMap<>();
@@ -55,6 +60,7 @@ public final class DateFormat {
     private final String patterns;
     private final Locale locale;
     private final boolean writesIso;
+    private final int zoneNames;
     /** The default format loads OpenSearch's classes only when it needs them. */
     private volatile @Nullable DateFormatter formatter;
 
@@ -62,9 +68,35 @@ public final class DateFormat {
         this.patterns = patterns;
         this.locale = locale.equals(Locale.ROOT) ? ROOT : Locales.nearestUsable(locale);
         this.writesIso = (patterns + "||").startsWith("strict_date_optional_time||");
+        this.zoneNames = countZoneNames(patterns);
+        if (zoneNames > MAX_ZONE_NAMES) {
+            throw invalid("a date format has more than [" + MAX_ZONE_NAMES + "] names of time zones");
+        }
         if (!patterns.equals(DEFAULT)) {
             var _ = formatter();
         }
+    }
+
+    /** Counts the runs of {@code z} and {@code v} outside of quotes. No name of a format has these letters. */
+    private static int countZoneNames(String patterns) {
+        int count = 0;
+        boolean isQuoted = false;
+        char last = ' ';
+        for (int i = 0; i < patterns.length(); i++) {
+            char next = patterns.charAt(i);
+            if (next == '\'') {
+                isQuoted = !isQuoted;
+            } else if (!isQuoted && next != last && (next == 'z' || next == 'v')) {
+                count++;
+            }
+            last = next;
+        }
+        return count;
+    }
+
+    /** If so, the first parse may take a second, because it loads the names of all zones in the locale. */
+    public boolean hasZoneNames() {
+        return zoneNames > 0;
     }
 
     /** @param patterns empty: the default of date fields */
@@ -82,7 +114,8 @@ public final class DateFormat {
         if (format == null) {
             RequestScope.current().spend((long) key.patterns.length() << 10);
             format = new DateFormat(key.patterns, locale.isEmpty() ? Locale.ROOT : locale(locale));
-            if (CACHED_LENGTH.addAndGet(key.patterns.length() + locale.length()) > MAX_CACHED_LENGTH) {
+            int length = key.patterns.length() + locale.length() + ZONE_NAME_LENGTH * format.zoneNames;
+            if (CACHED_LENGTH.addAndGet(length) > MAX_CACHED_LENGTH) {
                 CACHED_LENGTH.set(0);
                 CACHE.clear();
             }
@@ -135,6 +168,9 @@ public final class DateFormat {
     public @Nullable Instant parse(String text, ZoneId zone, boolean roundUp) {
         if (text.length() > MAX_TEXT_LENGTH) {
             return null;
+        }
+        if (hasZoneNames()) {
+            RequestScope.current().preferWorker();
         }
         DateFormatter parser = formatter();
         try {

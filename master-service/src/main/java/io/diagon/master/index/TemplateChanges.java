@@ -19,6 +19,8 @@ import java.util.Set;
 
 /** Decides changes of the templates for new indices. Existing indices never change with a template. */
 public final class TemplateChanges {
+    private static final String FORBIDDEN_IN_PATTERN = "\\/?\"<>| ,#:";
+
     private TemplateChanges() {}
 
     /** Validates the composed template. Replaces one of the same kind and name, unless {@code create} is set. */
@@ -69,7 +71,7 @@ public final class TemplateChanges {
             if (pattern.startsWith("_")) {
                 throw invalid(template, "index_pattern [" + pattern + "] must not start with '_'");
             }
-            if (pattern.matches(".*[\\\\/?\"<>| ,#:].*")) {
+            if (pattern.chars().anyMatch(character -> FORBIDDEN_IN_PATTERN.indexOf(character) >= 0)) {
                 throw invalid(
                         template,
                         "index_pattern [" + pattern

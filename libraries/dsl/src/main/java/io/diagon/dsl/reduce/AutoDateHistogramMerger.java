@@ -1,6 +1,7 @@
 package io.diagon.dsl.reduce;
 
 import io.diagon.dsl.aggregation.type.EncodedPartial;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.AutoHistogramAggregation;
 import io.diagon.protocol.aggregation.CalendarUnit;
@@ -18,6 +19,9 @@ import java.util.stream.Stream;
 final class AutoDateHistogramMerger {
     /** @param counts how many of these units a bucket can have */
     private record Interval(CalendarUnit unit, String name, long millis, List<Integer> counts) {}
+
+    /** The next unit takes about as long as so many comparisons. */
+    private static final int STEPS_OF_UNIT = 32;
 
     private static final long DAY = 86_400_000;
     /** As in the engine, which chooses the unit of a shard's buckets. */
@@ -73,7 +77,9 @@ final class AutoDateHistogramMerger {
                 buckets.computeIfAbsent(key, Bucket::new).add(aggregation, shard, i);
             }
         }
-        while (!fits(buckets.size()) || !buckets.isEmpty() && !fits(countWithEmpty())) {
+        // Years always fit, and two dates can be millions of them apart. So only write() counts them, up to its limit.
+        while (interval < INTERVALS.size() - 1
+                && (!fits(buckets.size()) || (!buckets.isEmpty() && !fits(countWithEmpty())))) {
             interval++;
             roundKeys();
         }
@@ -91,10 +97,8 @@ final class AutoDateHistogramMerger {
 
     /** Returns whether so many units fit into the requested number of buckets. */
     private boolean fits(long units) {
-        return interval == INTERVALS.size() - 1
-                || units
-                        <= (long) request.getBuckets()
-                                * INTERVALS.get(interval).counts.getLast();
+        int most = INTERVALS.get(interval).counts.getLast();
+        return units <= (long) request.getBuckets() * most;
     }
 
     /** Returns the number of buckets between the first and the last one, or a number that is too high. */
@@ -102,6 +106,7 @@ final class AutoDateHistogramMerger {
         long last = buckets.lastKey();
         long count = 1;
         for (long key = buckets.firstKey(); key < last && fits(count); count++) {
+            RequestScope.current().spend(STEPS_OF_UNIT);
             key = roundings.get(interval).next(key);
         }
         return count;

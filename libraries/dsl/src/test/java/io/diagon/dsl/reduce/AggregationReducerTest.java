@@ -10,7 +10,9 @@ import io.diagon.dsl.aggregation.type.EncodedPartial;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.aggregation.Aggregation;
+import io.diagon.protocol.aggregation.AutoHistogramAggregation;
 import io.diagon.protocol.aggregation.BucketOrder;
+import io.diagon.protocol.aggregation.CalendarUnit;
 import io.diagon.protocol.aggregation.CardinalityPartial;
 import io.diagon.protocol.aggregation.HistogramAggregation;
 import io.diagon.protocol.aggregation.HistogramPartial;
@@ -64,6 +66,23 @@ class AggregationReducerTest {
             assertThat(merged.getSumOfSquares())
                     .isCloseTo(one.getSumOfSquares(), within(one.getSumOfSquares() * 1e-12));
         }
+    }
+
+    @Test
+    void automaticHistogramDoesNotCountMillionsOfYears() {
+        Aggregation histogram = Aggregation.newBuilder()
+                .setAutoHistogram(
+                        AutoHistogramAggregation.newBuilder().setDate(true).setBuckets(10))
+                .build();
+        HistogramPartial.Builder years = HistogramPartial.newBuilder().setUnit(CalendarUnit.YEAR);
+        years.addLongKeys(-2_000_000_000_000_000_000L).addDocCounts(1);
+        years.addLongKeys(2_000_000_000_000_000_000L).addDocCounts(1);
+        ByteString shard =
+                PartialAggregation.newBuilder().setHistogram(years).build().toByteString();
+        AggregationReducer reducer = new AggregationReducer(100, (_, _) -> {});
+
+        assertThatThrownBy(() -> reducer.reduce(List.of(histogram), List.of(List.of(shard)), (_, _) -> {}))
+                .hasMessageContaining("too many buckets");
     }
 
     @Test

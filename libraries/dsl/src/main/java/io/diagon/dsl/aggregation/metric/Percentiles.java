@@ -13,6 +13,7 @@ import io.diagon.dsl.declaration.Place;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.PartialAggregation;
 import io.diagon.protocol.aggregation.PercentilesAggregation;
@@ -30,6 +31,9 @@ final class Percentiles {
 
     private static final double MAX_COMPRESSION = 10_000;
     private static final double DEVIATION_COMPRESSION = 1_000;
+    /** Each percentile walks the whole distribution, so more of them move their request to the worker. */
+    private static final int PERCENTS_OF_FRONT = 100;
+
     private static final int HDR_DIGITS = 3;
     private static final int MAX_HDR_DIGITS = 5;
     /**
@@ -138,6 +142,9 @@ final class Percentiles {
     private static void checkPercents(PercentilesAggregation.Builder request, Json body, Place place) {
         if (request.getPercentsCount() == 0) {
             throw body.invalid("[percents] must not be empty: [" + place.name() + "]");
+        }
+        if (request.getPercentsCount() > PERCENTS_OF_FRONT) {
+            RequestScope.current().preferWorker();
         }
         for (double percent : request.getPercentsList()) {
             if (!(percent >= 0 && percent <= 100)) {

@@ -2,6 +2,7 @@ package io.diagon.dsl.aggregation.type;
 
 import io.diagon.dsl.declaration.MemberType;
 import io.diagon.dsl.json.Json;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.aggregation.BucketOrder;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,6 +14,9 @@ public final class BucketOrders {
     public static final MemberType<List<BucketOrder>> ORDER =
             MemberType.of("order", BucketOrders::parse, "{'_count': 'asc'}", "[{'_key': 'desc'}]");
 
+    /** Each order computes a metric of each bucket, so more of them move their request to the worker. */
+    private static final int OF_FRONT = 8;
+
     private BucketOrders() {}
 
     /** @param path {@code _key}, {@code _count}, or a value of a sub-aggregation */
@@ -21,6 +25,9 @@ public final class BucketOrders {
     }
 
     private static List<BucketOrder> parse(Json value) {
+        if (value.asList().size() > OF_FRONT) {
+            RequestScope.current().preferWorker();
+        }
         List<BucketOrder> orders = new ArrayList<>();
         for (Json element : value.asList()) {
             if (!element.isObject() || element.members().size() != 1) {
