@@ -43,6 +43,7 @@ final class VisibleFields {
     static IndexMapping of(IndexMapping mapping, List<SourceFilter> filters, List<String> masked) {
         VisibleFields visible = new VisibleFields(filters, masked);
         FieldCatalog.forEachField(mapping, visible::examine);
+        FieldCatalog.forEachField(mapping, visible::examineContexts);
         IndexMapping.Builder pruned =
                 mapping.toBuilder().clearProperties().addAllProperties(visible.prune("", mapping.getPropertiesList()));
         mapping.getDerivedMap().keySet().stream()
@@ -69,6 +70,13 @@ final class VisibleFields {
         }
         if (isHidden || isMasked) {
             hidden.addAll(field.getCopyToList());
+        }
+    }
+
+    /** A context may come from a field that is hidden only as a target of {@code copy_to}. */
+    private void examineContexts(String name, FieldMapping field) {
+        if (field.getContextsList().stream().map(CompletionContext::getPath).anyMatch(this::isHidden)) {
+            hidden.add(name);
         }
     }
 
