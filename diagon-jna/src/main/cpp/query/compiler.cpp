@@ -5,6 +5,7 @@
 
 #include "base/depth_guard.h"
 #include "query/cached_filter.h"
+#include "query/clauses/clauses.h"
 #include "query/clauses/text.h"
 #include "query/explain.h"
 #include "query/profiler.h"
@@ -12,6 +13,24 @@
 #include "store/pages.h"
 
 namespace diagon {
+namespace {
+
+// Whether a query may read postings or columns by itself. These also have the documents that a user may not see.
+bool may_read_hidden_documents(const v1::Query& query) {
+  switch (query.kind_case()) {
+    case v1::Query::kMatchAll:
+    case v1::Query::kBool:
+    case v1::Query::kConstantScore:
+    case v1::Query::kDisMax:
+    case v1::Query::kBoosting:
+    case v1::Query::kFunctionScore:
+    case v1::Query::kNested:
+    case v1::Query::kKnn: return false;
+    default: return true;
+  }
+}
+
+}  // namespace
 
 WeightPtr compile(const v1::Query& query, const QueryContext& context, bool scores) {
   return Compiler(context, scores).compile(query, 1);
@@ -56,7 +75,11 @@ WeightPtr Compiler::compile(const v1::Query& query, float outer_boost, bool scor
   scores_ = scores;
   const float boost = drops_boosts_ ? 1 : outer_boost * (query.has_boost() ? query.boost() : 1.0f);
   drops_boosts_ &= query.has_bool_() || query.dis_max().queries_size() == 1;
-  auto plain = [&] { return compile_kind(query, boost); };
+  auto plain = [&]() -> WeightPtr {
+    WeightPtr all = compile_kind(query, boost);
+    if (!may_read_hidden_documents(query)) return all;
+    return visible_matches_weight(*this, std::move(all));
+  };
   auto create = [&] {
     if (context_.profiler != nullptr) return context_.profiler->query(query, plain);
     return scores || visitor_ != nullptr || context_.explains ? plain()

@@ -32,6 +32,16 @@ uint32_t next_live_batch(Scorer& scorer, const BitSet& live, uint32_t& from, uin
   return list_bits(words.data(), count, begin, docs);
 }
 
+// The bounds of a column include hidden documents. A user would learn them from the errors of the documents that a
+// search does not skip.
+bool has_hidden_bounds(const Snapshot& snapshot, const v1::SortField& sort) {
+  if (sort.doc() || sort.shard_doc() || sort.field() == "_seq_no") return false;
+  for (size_t i = 0; i < snapshot.segment_count(); ++i) {
+    if (snapshot.segment(i).counted_docs() != snapshot.segment(i).max_doc()) return true;
+  }
+  return false;
+}
+
 }  // namespace
 
 bool ShardSearcher::can_count_from_index() const {
@@ -215,7 +225,8 @@ bool ShardSearcher::sorts_by_score_first() const {
 
 bool ShardSearcher::can_skip_by_sort() const {
   if (top_fields_ == nullptr || !all_matches_are_hits() || request_.size() == 0) return false;
-  if (!sorts_by_score_first()) return !report_scores_ && top_fields_->has_bounds();
+  if (!sorts_by_score_first())
+    return !report_scores_ && top_fields_->has_bounds() && !has_hidden_bounds(context_.snapshot, request_.sort(0));
   return weight_->can_prune() && (request_.sort().empty() || !weight_->has_constant_score());
 }
 

@@ -35,8 +35,8 @@ using MakeScorer = std::function<std::unique_ptr<Scorer>(size_t segment)>;
 // columns.
 using CountMatches = std::function<std::optional<uint64_t>(size_t segment)>;
 WeightPtr filter_weight(const Compiler& compiler, MakeScorer make, CountMatches count = {}, bool cheap_to_count = true);
-// Each filter that reads a column needs this, because the view of a restricted user hides only terms. filter_weight
-// applies it.
+// Drops the matches that a restricted user may not see, before they can change the plan. The compiler applies it to
+// each leaf of a query, and filter_weight to their parts.
 WeightPtr visible_matches_weight(const Compiler& compiler, WeightPtr filter);
 
 // Documents that contain a term. The frequencies are those to score with; 0: they are looked up.

@@ -132,7 +132,7 @@ WeightPtr match_all_weight(const Snapshot& snapshot, float score) {
   return constant_score_weight(std::make_unique<MatchAllWeight>(snapshot), score);
 }
 WeightPtr filter_weight(const Compiler& compiler, MakeScorer make, CountMatches count, bool cheap_to_count) {
-  return visible_matches_weight(compiler,
+  return visible_matches_weight(Compiler(compiler.context(), false),
                                 std::make_unique<FilterWeight>(std::move(make), std::move(count), cheap_to_count));
 }
 

@@ -167,7 +167,7 @@ PatternPtr regexp_pattern(std::string_view pattern, const RegexpOptions& options
 
 WeightPtr pattern_weight(Compiler& compiler, const FieldDef& field, PatternPtr pattern, float boost) {
   WeightPtr weight = std::make_unique<PatternWeight>(compiler.context(), field, std::move(pattern));
-  if (!field.has_terms()) weight = visible_matches_weight(compiler, std::move(weight));
+  weight = visible_matches_weight(Compiler(compiler.context(), false), std::move(weight));
   return constant_score_weight(std::move(weight), boost);
 }
 

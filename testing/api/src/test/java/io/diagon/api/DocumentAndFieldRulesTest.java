@@ -146,6 +146,28 @@ class DocumentAndFieldRulesTest extends SecureClusterTest {
         assertThat(clerk.ok("POST", "/notes/_search", search).at("/hits/hits")).hasSize(1);
     }
 
+    /** The query fails unless its segment is skipped. */
+    @Test
+    void aSortSkipsNothingByHiddenValues() {
+        ADMIN.ok("PUT", "/wages", "{\"mappings\": {\"properties\": {\"team\": {\"type\": \"keyword\"}}}}");
+        ADMIN.ok("POST", "/wages/_bulk?refresh=true", """
+            {"index": {"routing": "a"}}
+            {"level": 1, "wage": 5, "team": "a"}
+            {"index": {"routing": "a"}}
+            {"level": 2, "wage": 70, "team": "a"}
+            """);
+        Client sorter = user("sorter", """
+            {"index_permissions": [{"index_patterns": ["wages"], "allowed_actions": ["read"],
+              "dls": "{\\"term\\": {\\"level\\": 1}}"}]}""");
+        String search = """
+            {"query": {"span_term": {"team": "a"}}, "sort": ["wage"], "search_after": [%d],
+             "track_total_hits": false}""";
+        String path = "/wages/_search?routing=a";
+
+        assertThat(sorter.status("POST", path, search.formatted(60)))
+                .isEqualTo(sorter.status("POST", path, search.formatted(80)));
+    }
+
     @Test
     void aMaskedFieldHasTheSameHashEverywhere() {
         JsonNode response = reader.ok("POST", "/staff/_search", """
@@ -156,6 +178,23 @@ class DocumentAndFieldRulesTest extends SecureClusterTest {
         assertThat(response.at("/aggregations/mail/buckets/0/key").asString()).isEqualTo(hash);
         assertThat(reader.ok("GET", "/staff/_source/1", "").get("mail").asString())
                 .isEqualTo(hash);
+    }
+
+    @Test
+    void aCompletionShowsNoCopyOfAHiddenFieldAsItsContext() {
+        ADMIN.ok("PUT", "/patients", """
+            {"mappings": {"properties": {"illness": {"type": "keyword", "copy_to": "tags"}, "tags": {"type": "keyword"},
+              "name": {"type": "completion", "contexts": [{"name": "c", "type": "category", "path": "tags"}]}}}}""");
+        ADMIN.ok("PUT", "/patients/_doc/1?refresh=true", "{\"illness\": \"secretflu\", \"name\": \"ann\"}");
+        Client porter = user("porter", """
+            {"index_permissions": [{"index_patterns": ["patients"], "allowed_actions": ["read"],
+              "fls": ["~illness"]}]}""");
+        String search = """
+            {"_source": false, "suggest": {"a": {"prefix": "a",
+              "completion": {"field": "name", "contexts": {"c": [{"context": "s", "prefix": true}]}}}}}""";
+
+        assertThat(ADMIN.send("POST", "/patients/_search", search).body()).contains("secret");
+        assertThat(porter.send("POST", "/patients/_search", search).body()).doesNotContain("secret");
     }
 
     @Test
@@ -228,6 +267,35 @@ class DocumentAndFieldRulesTest extends SecureClusterTest {
         assertThat(bisector.status("POST", path, search.formatted(5))).isEqualTo(400);
         assertThat(bisector.status("POST", path, search.formatted(7))).isEqualTo(200);
         assertThat(bisector.status("POST", path, search.formatted(8))).isEqualTo(200);
+    }
+
+    /** The second clause fails if it gets a scorer. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"{'range': {'code': {'gte': '%s0', 'lt': '%<sz'}}}", "{'match_phrase': {'text': '%s %<s'}}"})
+    void noErrorShowsTheTermsOfHiddenDocuments(String guess) {
+        ADMIN.send("PUT", "/words", """
+            {"mappings": {"properties": {"code": {"type": "keyword"}, "team": {"type": "keyword"}}}}""");
+        StringBuilder documents = new StringBuilder("""
+            {"index": {"_id": "0", "routing": "a"}}
+            {"level": 1, "code": "v1", "text": "h v v", "team": "a"}
+            """);
+        for (int id = 1; id < 30; id++) {
+            documents.append("""
+                {"index": {"_id": "%d", "routing": "a"}}
+                {"level": 2, "code": "h%<d", "text": "h h", "team": "a"}
+                """.formatted(id));
+        }
+        ADMIN.ok("POST", "/words/_bulk?refresh=true", documents.toString());
+        Client speller = user("speller", """
+            {"index_permissions": [{"index_patterns": ["words"], "allowed_actions": ["read"],
+              "dls": "{\\"term\\": {\\"level\\": 1}}"}]}""");
+        String search =
+                ("{'query': {'bool': {'must': [" + guess + ", {'span_term': {'team': 'a'}}]}}}").replace('\'', '"');
+        String path = "/words/_search?routing=a";
+
+        assertThat(speller.status("POST", path, search.formatted("v"))).isEqualTo(400);
+        assertThat(speller.status("POST", path, search.formatted("h"))).isEqualTo(200);
     }
 
     @Test

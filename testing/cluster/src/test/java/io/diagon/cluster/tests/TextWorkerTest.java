@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import java.time.Duration;
 import tools.jackson.databind.JsonNode;
 
 /** A data node keeps its documents when its worker ends. */
