@@ -90,7 +90,7 @@ public final class TextWorker {
     }
 
     /**
-     * Runs a request to a shard whose scripts go to the worker. If another user ends the worker, the request runs again.
+     * Runs a request to a shard whose scripts go to the worker. If another user ends the worker, it runs again.
      *
      * @param isOverdue ends the scripts with SCRIPT. Other threads call it too
      * @return the statistics of the scripts

@@ -250,7 +250,8 @@ class DocumentAndFieldRulesTest extends SecureClusterTest {
             })
     void noErrorShowsTheValueOfAHiddenDocument(String guess) {
         ADMIN.send("PUT", "/amounts", """
-            {"mappings": {"properties": {"code": {"type": "keyword", "index": false}, "team": {"type": "keyword"}}}}""");
+            {"mappings": {"properties": {"code": {"type": "keyword", "index": false},
+              "team": {"type": "keyword"}}}}""");
         ADMIN.ok("POST", "/amounts/_bulk?refresh=true", """
             {"index": {"_id": "1", "routing": "a"}}
             {"level": 1, "amount": 5, "code": "5", "team": "a"}

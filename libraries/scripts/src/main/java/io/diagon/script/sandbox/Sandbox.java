@@ -16,8 +16,8 @@ import java.util.function.Supplier;
  * documents.
  *
  * <p>{@link Metering} makes the code count its instructions. Clocks cost more than most scripts, so they are only read
- * at checkpoints, which short runs never reach. The limits give usual mistakes a clear error. They are no wall: a script
- * that passes them ends its worker.
+ * at checkpoints, which short runs never reach. The limits give usual mistakes a clear error. They are no wall: a
+ * script that passes them ends its worker.
  */
 public final class Sandbox {
     /** What a run may allocate, garbage included. Also limits what the scripts of a request keep. */

@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.function.Supplier;
 
 /**
- * Resolves the stored scripts of one request on one shard, runs its {@link Formula}s, and passes all else to the worker.
- * A formula is the only code of users in a data node: its tokens bound its time and memory, and a round trip to the
- * worker takes longer than its block. For one thread.
+ * Resolves the stored scripts of one request on one shard, runs its {@link Formula}s, and passes all else to the
+ * worker. A formula is the only code of users in a data node: its tokens bound its time and memory, and a round trip to
+ * the worker takes longer than its block. For one thread.
  */
 public final class ShardFormulas implements ScriptHost {
     private static final int MAX_FORMULAS = 64;

@@ -25,7 +25,7 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The scripts and WASM functions of one request on one shard. Limits the memory that they keep together. For one thread.
+ * The scripts and WASM functions of one request on one shard. Limits the memory that they keep together.
  */
 public final class ShardScripts {
     private sealed interface Opened {}
