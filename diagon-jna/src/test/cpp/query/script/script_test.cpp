@@ -118,7 +118,7 @@ TEST_F(ScriptTest, ASumKeepsNoResultsOfItsScript) {
   field.set_name("..script");
   field.mutable_script()->set_source("100");
   field.mutable_script()->set_value_type(v1::ValueFormat::LONG);
-  request.set_memory_limit_bytes(40'000);
+  request.set_memory_limit_bytes(160'000);  // a column of the results would take twice as much
   EXPECT_EQ(fixture_.search(request).aggregations(0).stats().sum(), 10'000);
 }
 

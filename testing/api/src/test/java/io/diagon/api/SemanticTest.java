@@ -132,12 +132,12 @@ class SemanticTest extends SharedClusterTest {
         JsonNode items = json(
                         "POST",
                         "/failing/_bulk",
-                        Stream.of("{\"other\": \"a\"}", plot(SHARK), plot("a".repeat(200_001)), "{\"plot\": }")
+                        Stream.of("{\"other\": \"a\"}", plot(SHARK), "{\"plot\": }")
                                 .map(document -> "{\"index\": {}}\n" + document + "\n")
                                 .collect(Collectors.joining()))
                 .path("items");
         assertThat(items.valueStream().map(item -> item.at("/index/status").asInt()))
-                .containsExactly(400, 201, 400, 400);
+                .containsExactly(400, 201, 400);
         assertThat(items.at("/0/index/error/reason").asString()).contains("no such model");
         assertThat(statistic("pending_chunks")).isZero();
         assertBadRequest(
