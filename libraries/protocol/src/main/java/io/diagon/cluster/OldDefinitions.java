@@ -4,11 +4,13 @@ import com.google.protobuf.Message;
 import io.diagon.memory.FairShare;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.IndexRouting;
+import java.lang.ref.Cleaner;
 import java.lang.ref.WeakReference;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /**
@@ -19,6 +21,8 @@ import java.util.stream.Stream;
 public final class OldDefinitions {
     /** A collection is followed by a pause of so many times its duration. */
     private static final int PAUSE_FACTOR = 20;
+
+    private static final Cleaner CLEANER = Cleaner.create();
 
     private static final class Old extends WeakReference<Message> {
         private final String owner;
@@ -32,7 +36,7 @@ public final class OldDefinitions {
     }
 
     private final long ignoredBytes;
-    private final List<Old> definitions = new ArrayList<>();
+    private final Set<Old> definitions = ConcurrentHashMap.newKeySet();
     private ClusterState last = ClusterState.UNKNOWN;
     private volatile long nextCollection = System.nanoTime();
 
@@ -48,7 +52,6 @@ public final class OldDefinitions {
     /** Gets each state that becomes the current one of the node. */
     @SuppressWarnings("ReferenceEquality") // an equal copy takes its own heap
     public synchronized void follow(ClusterState next) {
-        definitions.removeIf(old -> old.refersTo(null));
         for (String uuid : next.indicesChangedSince(last)
                 .filter(_ -> next.history().continues(last.history(), last.version()))
                 .orElse(last.table().byUuid().keySet())) {
@@ -83,7 +86,10 @@ public final class OldDefinitions {
     private void add(String owner, List<Message> before, List<Message> after) {
         for (Message part : before) {
             if (part != part.getDefaultInstanceForType() && after.stream().noneMatch(kept -> kept == part)) {
-                definitions.add(new Old(part, owner));
+                Old old = new Old(part, owner);
+                Set<Old> all = definitions; // the cleaner must not hold the last state
+                all.add(old);
+                CLEANER.register(part, () -> all.remove(old));
             }
         }
     }
