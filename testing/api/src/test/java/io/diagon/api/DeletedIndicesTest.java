@@ -14,10 +14,10 @@ import org.junit.jupiter.api.Test;
 /** The master, the coordinator and the data nodes share the heap of this JVM. */
 class DeletedIndicesTest extends SharedClusterTest {
     private static final int INDICES = 12;
-    /** Histories and caches of a fixed size, buffers of threads, and counters until the next command. */
+    /** Histories and caches of a fixed size, threads with their buffers, and counters until the next command. */
     private static final Pattern BOUNDED =
             Pattern.compile("StateHistory|StateChange|Sample|OperationResult|insights|RequestCost"
-                    + "|sql.search.Field|CallMemory|StateLimits|StateSize");
+                    + "|sql.search.Field|CallMemory|FairExecutor|StateLimits|StateSize");
 
     @Test
     void leaveNothingOnTheHeap() throws Exception {
