@@ -25,6 +25,7 @@ bool may_read_hidden_documents(const v1::Query& query) {
     case v1::Query::kBoosting:
     case v1::Query::kFunctionScore:
     case v1::Query::kNested:
+    case v1::Query::kTermsSet:
     case v1::Query::kKnn: return false;
     default: return true;
   }

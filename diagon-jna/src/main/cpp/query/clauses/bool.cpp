@@ -157,6 +157,7 @@ class BoolWeight final : public Weight {
   void explain(size_t segment, uint32_t doc, v1::Explanation& out) const override {
     if (!out.match()) return explain_mismatch(segment, doc, out);
     out.set_description("sum of:");
+    if (!scores_) out.set_value(0);  // else it would depend on how many clauses match in the segment
     add_matches(clauses_.must, segment, doc, out);
     add_matches(clauses_.should, segment, doc, out);
     for (const auto& weight : clauses_.filter)

@@ -94,6 +94,17 @@ class EnoughMatchesScorer final : public WindowScorer {
   MatchCounts counts_;
 };
 
+// Its clauses have only visible matches already. A filter_weight would list it for a restricted user, and so run its
+// script on documents that other clauses exclude.
+class EnoughMatchesWeight final : public Weight {
+ public:
+  explicit EnoughMatchesWeight(MakeScorer make) : make_(std::move(make)) {}
+  std::unique_ptr<Scorer> scorer(size_t segment) const override { return make_(segment); }
+
+ private:
+  MakeScorer make_;
+};
+
 }  // namespace
 
 WeightPtr compile_terms_set(Compiler& compiler, const v1::TermsSetQuery& query, float boost) {
@@ -110,19 +121,18 @@ WeightPtr compile_terms_set(Compiler& compiler, const v1::TermsSetQuery& query, 
     filters->push_back(compiler.compile_filter(term));
     clauses.should.push_back(compiler.compile(term, boost, compiler.scores()));
   }
-  clauses.filter.push_back(filter_weight(
-      compiler, [&snapshot = compiler.snapshot(), filters, minimums](size_t segment) -> std::unique_ptr<Scorer> {
-        std::vector<std::unique_ptr<Scorer>> scorers;
-        for (const auto& filter : *filters) {
-          auto scorer = filter->scorer(segment);
-          if (scorer != nullptr && !scorer->can_reread_window())  // of a derived field
-            scorer =
-                doc_set_scorer(std::make_shared<DocSet>(matching_docs(*filter, snapshot.segment(segment), segment)));
-          if (scorer != nullptr) scorers.push_back(std::move(scorer));
-        }
-        if (scorers.empty()) return nullptr;
-        return std::make_unique<EnoughMatchesScorer>(std::move(scorers), minimums, snapshot.segment(segment), segment);
-      }));
+  clauses.filter.push_back(std::make_unique<EnoughMatchesWeight>([&snapshot = compiler.snapshot(), filters,
+                                                                  minimums](size_t segment) -> std::unique_ptr<Scorer> {
+    std::vector<std::unique_ptr<Scorer>> scorers;
+    for (const auto& filter : *filters) {
+      auto scorer = filter->scorer(segment);
+      if (scorer != nullptr && !scorer->can_reread_window())  // of a derived field
+        scorer = doc_set_scorer(std::make_shared<DocSet>(matching_docs(*filter, snapshot.segment(segment), segment)));
+      if (scorer != nullptr) scorers.push_back(std::move(scorer));
+    }
+    if (scorers.empty()) return nullptr;
+    return std::make_unique<EnoughMatchesScorer>(std::move(scorers), minimums, snapshot.segment(segment), segment);
+  }));
   return bool_weight(compiler, std::move(clauses));
 }
 
