@@ -45,6 +45,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
+/** Over 400 lines, because the tests share one fixture: the event loop, the connections and their routes. */
 class HttpConnectionTest {
     private static final Parameter<String> NUMBER = Parameter.text("n");
 
