@@ -71,6 +71,9 @@ class IndirectRightsTest extends SecureClusterTest {
                 .isEqualTo(403);
         assertThat(shipper.status("PUT", "/shipped-later", backing.formatted("home-stream")))
                 .isEqualTo(403);
+        ADMIN.ok("PUT", "/_template/open", "{\"index_patterns\": [\"shipped-open\"], \"aliases\": {\"home\": {}}}");
+        assertThat(shipper.status("POST", "/shipped/_rollover/shipped-open", ""))
+                .isEqualTo(403);
         shipper.ok("POST", "/shipped/_rollover/shipped-2", "");
         shipper.ok("PUT", "/home-3", backing.formatted("home-stream"));
     }
@@ -88,7 +91,7 @@ class IndirectRightsTest extends SecureClusterTest {
     void aTemplateOpensNoForeignIndexToItsAuthor() {
         Client author = user("author", OWNER.formatted("\"*template*\"", "team*"));
         String aliases = "{\"aliases\": {\"team\": {}}}";
-        author.ok("PUT", "/_component_template/team", "{\"template\": " + aliases + "}");
+        ADMIN.ok("PUT", "/_component_template/team", "{\"template\": " + aliases + "}");
         author.ok("PUT", "/_index_template/team", "{\"index_patterns\": [\"team-*\"], \"composed_of\": [\"team\"]}");
         ADMIN.ok("PUT", "/_component_template/base", "{\"template\": {}}");
         ADMIN.ok("PUT", "/_index_template/pay", "{\"index_patterns\": [\"pay*\"], \"composed_of\": [\"base\"]}");
@@ -98,6 +101,8 @@ class IndirectRightsTest extends SecureClusterTest {
             /_template/b {"index_patterns": ["t*"], "aliases": {"{index}am": {}}}
             /_index_template/c {"index_patterns": ["foreign*"], "composed_of": ["team"]}
             /_component_template/base {"template": %s}
+            /_component_template/unused {"template": %<s}
+            /_template/d {"index_patterns": ["team-d"], "aliases": {"foreign": {"is_write_index": true}}}
             """.formatted(aliases).lines().map(line -> line.split(" ", 2)))
                 .allSatisfy(request ->
                         assertThat(author.status("PUT", request[0], request[1])).isEqualTo(403));

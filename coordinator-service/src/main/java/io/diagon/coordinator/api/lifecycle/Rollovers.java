@@ -2,6 +2,7 @@ package io.diagon.coordinator.api.lifecycle;
 
 import static io.diagon.error.SearchException.invalid;
 
+import com.google.common.collect.Sets;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.DataStreams;
 import io.diagon.cluster.IndexTemplates;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -108,9 +110,13 @@ public final class Rollovers {
                     CreateIndexParser.parse(name, definition).setProvidedName(provided.equals(name) ? "" : provided));
             access.checkName(state, name);
             access.to(Action.CREATE_INDEX).checkName(state, name);
-            access.checkRollover(target, old.getName(), name, newName.isEmpty());
+            Set<String> ofTemplates =
+                    IndexTemplates.forIndex(state, name, false).getAliasesMap().keySet();
+            Set<String> ifHidden =
+                    IndexTemplates.forIndex(state, name, true).getAliasesMap().keySet();
+            access.checkRollover(target, old.getName(), name, Sets.union(ofTemplates, ifHidden), newName.isEmpty());
             access.checkAliasesOfNew(name, command.getIndex().getAliasesMap().keySet());
-            if (IndexTemplates.forIndex(state, name, false).containsAliases(target)) {
+            if (ofTemplates.contains(target)) {
                 throw invalid("Rollover alias [" + target
                         + "] can point to multiple indices, found duplicated alias in an index template");
             }

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * Authorizes the parts of one request. It travels with the request, which changes threads. A method that is given a
@@ -177,6 +178,13 @@ public record Access(
      */
     public void checkAliasOfTemplate(String alias, String pattern) {
         Privileges privileges = user.privileges();
+        String names = alias.replace("{index}", pattern);
+        boolean mayBeGuarded = Wildcards.isPattern(names) && Wildcards.overlap(names, ".*");
+        if (mayBeGuarded
+                ? !privileges.isUnrestricted(Action.CHANGE_ALIASES)
+                : !privileges.permits(Action.CHANGE_ALIASES, names)) {
+            throw to(Action.CHANGE_ALIASES).denied(alias);
+        }
         for (Action each : Action.values()) {
             boolean mayGive = alias.contains("{index}")
                     ? each.scope() == Action.Scope.INDEX && privileges.permits(each)
@@ -191,8 +199,11 @@ public record Access(
      * Checks the alias that a rollover passes on. It must give the user no permission that the name of the new index
      * does not. The next name of a series needs only the permissions that the old name had. A chosen name must not let
      * the user read the documents that others write to the alias.
+     *
+     * @param ofTemplates the aliases that templates give to the new index
      */
-    public void checkRollover(String alias, String oldName, String newName, boolean isNextName) {
+    public void checkRollover(
+            String alias, String oldName, String newName, Set<String> ofTemplates, boolean isNextName) {
         Privileges privileges = user.privileges();
         for (Action each : Action.values()) {
             if (!privileges.isUnrestricted(each)
@@ -201,7 +212,10 @@ public record Access(
                     && (!isNextName || privileges.permits(each, oldName))) {
                 throw to(each).denied(newName);
             }
-            if (!isNextName && readsMore(each, newName, alias) && readsMore(each, newName, oldName)) {
+            if (!isNextName
+                    && Stream.concat(Stream.of(newName), ofTemplates.stream())
+                            .map(name -> name.replace("{index}", newName))
+                            .anyMatch(name -> readsMore(each, name, alias) && readsMore(each, name, oldName))) {
                 throw to(each).denied(alias);
             }
         }

@@ -94,6 +94,7 @@ public final class IndexCommands {
     /** Returns when this coordinator has the resulting cluster state. */
     public void execute(ClusterCommand.Builder command, Duration timeout) {
         RepositoryPermission.check(state(), command.build(), access);
+        TemplatePermission.check(state(), command.build(), access);
         master.execute(command.build(), timeout);
     }
 
@@ -186,7 +187,6 @@ public final class IndexCommands {
 
     /** @param create fails if the template exists */
     public void putTemplate(IndexTemplate template, boolean create, Duration timeout) {
-        TemplatePermission.check(state(), template, access);
         PutTemplateCommand.Builder command =
                 PutTemplateCommand.newBuilder().setTemplate(template).setCreate(create);
         execute(ClusterCommand.newBuilder().setPutTemplate(command), timeout);

@@ -4,6 +4,7 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.memory.RequestScope;
+import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.IndexTemplate;
 import java.util.List;
 import java.util.stream.Stream;
@@ -12,13 +13,17 @@ import java.util.stream.Stream;
 final class TemplatePermission {
     private TemplatePermission() {}
 
-    static void check(ClusterState state, IndexTemplate template, Access access) {
-        List<String> patterns = template.getKind() != IndexTemplate.Kind.COMPONENT
-                ? template.getIndexPatternsList()
-                : state.templates(IndexTemplate.Kind.COMPOSABLE).stream()
-                        .filter(user -> user.getComposedOfList().contains(template.getName()))
-                        .flatMap(user -> user.getIndexPatternsList().stream())
-                        .toList();
+    static void check(ClusterState state, ClusterCommand command, Access access) {
+        if (command.hasPutTemplate()) {
+            check(state, command.getPutTemplate().getTemplate(), access);
+        }
+        command.getRestore().getGlobal().getTemplatesList().forEach(template -> check(state, template, access));
+    }
+
+    /** Any template may use a component, also one that reaches the master first. */
+    private static void check(ClusterState state, IndexTemplate template, Access access) {
+        List<String> patterns =
+                template.getKind() == IndexTemplate.Kind.COMPONENT ? List.of("*") : template.getIndexPatternsList();
         withComponents(state, template)
                 .flatMap(part -> part.getDefinition().getAliasesMap().keySet().stream())
                 .forEach(alias -> patterns.forEach(pattern -> {
