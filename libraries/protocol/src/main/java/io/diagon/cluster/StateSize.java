@@ -41,6 +41,8 @@ public record StateSize(long bytes, long openCopies, long shardBytes, long codeB
     private static final int CLOSED_COPY_BYTES = 128 << 10;
     /** Each engine compiles the definition of its index, into so many times its heap. */
     private static final int COMPILED_FACTOR = 4;
+    /** So many replicas of an idle shard do not count. They return without a check, so further ones do. */
+    private static final int FREE_IDLE_REPLICAS = 2;
 
     /** By identity. Most indices and objects stay the same from one state to the next. */
     private static final LoadingCache<Message, Long> HEAP =
@@ -67,8 +69,8 @@ public record StateSize(long bytes, long openCopies, long shardBytes, long codeB
     }
 
     /**
-     * An idle shard counts without its replicas. The lower bounds of an automatic expansion count at once, because the
-     * master adds those replicas without a check.
+     * The lower bounds of an automatic expansion count at once, because the master adds
+     * those replicas without a check.
      */
     public static StateSize of(IndexMetadata index) {
         Map<String, String> settings = index.getSettingsMap();
@@ -79,7 +81,7 @@ public record StateSize(long bytes, long openCopies, long shardBytes, long codeB
                 IndexSettings.SEARCH_REPLICAS.in(settings),
                 IndexSettings.AUTO_EXPAND_SEARCH_REPLICAS.in(settings).min());
         long copies = index.getNumberOfShards() * (replicas + searchReplicas + 1)
-                - replicas
+                - Math.min(replicas, FREE_IDLE_REPLICAS)
                         * index.getUploadsMap().values().stream()
                                 .filter(upload -> upload.getMark().getIdle())
                                 .count();
@@ -138,6 +140,15 @@ public record StateSize(long bytes, long openCopies, long shardBytes, long codeB
                 openCopies + other.openCopies,
                 shardBytes + other.shardBytes,
                 codeBytes + other.codeBytes);
+    }
+
+    /** The part of each item that exceeds the other size. */
+    public StateSize above(StateSize other) {
+        return new StateSize(
+                Math.max(0, bytes - other.bytes),
+                Math.max(0, openCopies - other.openCopies),
+                Math.max(0, shardBytes - other.shardBytes),
+                Math.max(0, codeBytes - other.codeBytes));
     }
 
     /** The change that a removal makes. */

@@ -1,5 +1,6 @@
 package io.diagon.master.allocation;
 
+import com.google.common.collect.Multimaps;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.Uploads;
@@ -14,9 +15,9 @@ import io.diagon.protocol.cluster.ShardStartedCommand;
 import io.diagon.protocol.cluster.ShardsStartedCommand;
 import io.diagon.protocol.record.ClusterRecord;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Decides the routing changes after a data node reports that a copy has started or failed. A late report about a copy
@@ -27,66 +28,69 @@ public final class ShardEvents {
 
     /** Applies the reports in order, and returns one metadata and one routing record for each changed index. */
     public static Decision started(ClusterState state, ShardsStartedCommand command) {
-        Decision steps = Decision.inSequence(
-                state,
-                command.getShardsList().stream()
-                        .<Decision.Decider>map(shard -> before -> started(before, shard))
-                        .toList());
-        // Only the last records of an index count, and those of an index with many shards are large.
-        ClusterState after = steps.applyTo(state);
-        return new Decision(steps.records().stream()
-                .filter(ClusterRecord::hasIndexPut)
-                .map(record -> record.getIndexPut().getUuid())
-                .distinct()
-                .map(uuid -> after.indexByUuid(uuid).orElseThrow())
-                .flatMap(index -> Stream.of(
-                        Decision.put(index),
-                        Decision.put(RoutingChanges.routing(index, after.shards(index.getUuid())))))
-                .toList());
+        List<ClusterRecord> records = new ArrayList<>();
+        Multimaps.index(command.getShardsList(), report -> report.getShard().getIndexUuid())
+                .asMap()
+                .forEach((uuid, reports) ->
+                        state.indexByUuid(uuid).ifPresent(index -> records.addAll(started(state, index, reports))));
+        return new Decision(records);
     }
 
-    /** A replica joins the in-sync set only if the primary that recovered it is still the primary. */
-    public static Decision started(ClusterState state, ShardStartedCommand command) {
-        Optional<IndexMetadata> index = state.indexByUuid(command.getShard().getIndexUuid());
+    /** All reports share one builder, because each one copies the maps of the index. */
+    private static List<ClusterRecord> started(
+            ClusterState state, IndexMetadata index, Collection<ShardStartedCommand> reports) {
+        IndexMetadata.Builder changed = index.toBuilder();
+        List<ShardRouting> routing = state.shards(index.getUuid());
+        for (ShardStartedCommand report : reports) {
+            routing = started(index, changed, routing, report);
+        }
+        return changed.getInSyncList().equals(index.getInSyncList()) && routing.equals(state.shards(index.getUuid()))
+                ? List.of()
+                : List.of(Decision.put(changed.build()), Decision.put(RoutingChanges.routing(index, routing)));
+    }
+
+    /**
+     * Returns the new routing. A replica joins the in-sync set only if the primary that recovered it is still the
+     * primary.
+     */
+    private static List<ShardRouting> started(
+            IndexMetadata index,
+            IndexMetadata.Builder changed,
+            List<ShardRouting> shards,
+            ShardStartedCommand command) {
         int number = command.getShard().getNumber();
-        Optional<ShardRouting> copy = index.flatMap(known -> findCopy(state, known, number, command.getAllocationId())
-                .filter(held -> held.getNodeId().equals(command.getNodeId())));
-        if (copy.isEmpty() || copy.get().getState() != ShardRouting.State.INITIALIZING) {
-            return Decision.NOTHING;
+        ShardRouting copy = findCopy(shards, number, command.getAllocationId())
+                .filter(held -> held.getNodeId().equals(command.getNodeId()))
+                .filter(held -> held.getState() == ShardRouting.State.INITIALIZING)
+                .orElse(null);
+        if (copy == null) {
+            return shards;
         }
-        if (!copy.get().getPrimary() && command.getPrimaryTerm() != index.get().getPrimaryTerms(number)) {
-            return Decision.NOTHING;
+        if (!copy.getPrimary() && command.getPrimaryTerm() != index.getPrimaryTerms(number)) {
+            return shards;
         }
-        InSyncCopies before = copy.get().getCreateEmpty()
-                ? InSyncCopies.getDefaultInstance()
-                : index.get().getInSync(number);
+        InSyncCopies before = copy.getCreateEmpty() ? InSyncCopies.getDefaultInstance() : changed.getInSync(number);
         InSyncCopies after =
-                copy.get().getSearchOnly() ? before : RoutingChanges.addInSync(before, command.getAllocationId());
-        List<ShardRouting> shards = state.shards(index.get().getUuid());
-        Optional<ShardRouting> source = ShardCopies.relocationPartner(shards, copy.get());
+                copy.getSearchOnly() ? before : RoutingChanges.addInSync(before, command.getAllocationId());
+        Optional<ShardRouting> source = ShardCopies.relocationPartner(shards, copy);
         List<ShardRouting> routing;
         if (source.isEmpty()) {
             routing = new ArrayList<>(shards);
-            ShardRouting.Builder started = startedCopy(copy.get()).toBuilder();
-            if (Uploads.isIdle(index.get(), number)
-                    && !copy.get().getLastNodeId().equals(command.getNodeId())) {
+            ShardRouting.Builder started = startedCopy(copy).toBuilder();
+            if (Uploads.isIdle(index, number) && !copy.getLastNodeId().equals(command.getNodeId())) {
                 // The shard has no replica that tells ShutdownDecider of the node that may come back.
-                started.setLastNodeId(copy.get().getLastNodeId());
+                started.setLastNodeId(copy.getLastNodeId());
             }
-            routing.set(shards.indexOf(copy.get()), started.build());
+            routing.set(shards.indexOf(copy), started.build());
         } else if (source.get().getPrimary()) {
             // The target is in sync now. It becomes the primary by the handoff of the source.
             routing = shards;
         } else {
             after = RoutingChanges.removeInSync(after, source.get().getAllocationId());
-            routing = RoutingChanges.completeRelocation(shards, source.get(), copy.get(), ShardEvents::startedCopy);
+            routing = RoutingChanges.completeRelocation(shards, source.get(), copy, ShardEvents::startedCopy);
         }
-        if (after.equals(index.get().getInSync(number)) && routing.equals(shards)) {
-            return Decision.NOTHING;
-        }
-        IndexMetadata.Builder changed = index.get().toBuilder().setInSync(number, after);
-        RoutingChanges.removeFromRecoverySource(changed, number);
-        return Decision.of(Decision.put(changed.build()), Decision.put(RoutingChanges.routing(index.get(), routing)));
+        RoutingChanges.removeFromRecoverySource(changed.setInSync(number, after), number);
+        return routing;
     }
 
     private static ShardRouting startedCopy(ShardRouting copy) {
@@ -113,7 +117,7 @@ public final class ShardEvents {
         }
         IndexMetadata index = found.get();
         int number = command.getShard().getNumber();
-        Optional<ShardRouting> copy = findCopy(state, index, number, command.getAllocationId());
+        Optional<ShardRouting> copy = findCopy(state.shards(index.getUuid()), number, command.getAllocationId());
         boolean reportedByOwnNode = command.getPrimaryTerm() == 0;
         if (reportedByOwnNode
                 && copy.filter(held -> held.getNodeId().equals(command.getNodeId()))
@@ -162,9 +166,9 @@ public final class ShardEvents {
         }
     }
 
-    private static Optional<ShardRouting> findCopy(
-            ClusterState state, IndexMetadata index, int number, String allocationId) {
-        return state.copies(index.getUuid(), number)
+    private static Optional<ShardRouting> findCopy(List<ShardRouting> shards, int number, String allocationId) {
+        return shards.stream()
+                .filter(shard -> shard.getShard() == number)
                 .filter(shard ->
                         !allocationId.isEmpty() && shard.getAllocationId().equals(allocationId))
                 .findFirst();

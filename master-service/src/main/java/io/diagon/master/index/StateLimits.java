@@ -1,5 +1,6 @@
 package io.diagon.master.index;
 
+import com.google.common.base.Suppliers;
 import com.google.common.collect.Maps;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.FeatureLevels;
@@ -58,8 +59,19 @@ public final class StateLimits {
     private record Owned(String owner, StateSize size) {
         static final Owned NONE = new Owned(FairShare.NO_USER, StateSize.NONE);
 
-        static Owned of(IndexMetadata index) {
-            return new Owned(index.getOwner(), StateSize.of(index));
+        /** The target of a split inherits settings and aliases without a check, so its source pays for them before. */
+        static Owned of(IndexMetadata index, Supplier<ClusterState> state) {
+            StateSize size = StateSize.of(index);
+            IndexMetadata target =
+                    index.hasSplit() ? InPlaceSplit.target(state.get(), index).orElse(null) : null;
+            if (target != null) {
+                IndexMetadata next = index.toBuilder()
+                        .clearUploads()
+                        .setNumberOfShards(target.getNumberOfShards())
+                        .build();
+                size = size.plus(StateSize.of(next).above(StateSize.of(target)));
+            }
+            return new Owned(index.getOwner(), size);
         }
 
         static Owned of(StoredObject object) {
@@ -204,7 +216,7 @@ public final class StateLimits {
                     return all;
                 });
         for (String uuid : changed) {
-            Optional<Owned> index = state.indexByUuid(uuid).map(Owned::of);
+            Optional<Owned> index = state.indexByUuid(uuid).map(found -> Owned.of(found, () -> state));
             index.orElse(Owned.NONE).replace(Objects.requireNonNullElse(byUuid.remove(uuid), Owned.NONE), byOwner);
             index.ifPresent(owned -> byUuid.put(uuid, owned));
         }
@@ -214,11 +226,12 @@ public final class StateLimits {
 
     /** By owner. */
     private Map<String, StateSize> added(ClusterState state, Decision decision) {
+        Supplier<ClusterState> next = Suppliers.memoize(() -> decision.applyTo(state));
         Map<String, Owned> after = new HashMap<>();
         Map<String, StateSize> added = new HashMap<>();
         for (ClusterRecord record : decision.records()) {
             switch (record.getKindCase()) {
-                case INDEX_PUT -> after.put(record.getIndexPut().getUuid(), Owned.of(record.getIndexPut()));
+                case INDEX_PUT -> after.put(record.getIndexPut().getUuid(), Owned.of(record.getIndexPut(), next));
                 case INDEX_REMOVED -> after.put(record.getIndexRemoved(), Owned.NONE);
 
                 case SNAPSHOTS_PUT -> {

@@ -146,7 +146,7 @@ class AllocatorTest {
         ShardRouting shard = state.shards(uuid(index)).getFirst();
         return apply(
                 state,
-                ShardEvents.started(
+                TestCluster.reportStarted(
                         state,
                         ShardStartedCommand.newBuilder()
                                 .setShard(

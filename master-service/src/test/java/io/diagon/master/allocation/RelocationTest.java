@@ -213,7 +213,7 @@ class RelocationTest {
     }
 
     private void start(String allocationId, long term) {
-        apply(ShardEvents.started(
+        apply(TestCluster.reportStarted(
                 state,
                 ShardStartedCommand.newBuilder()
                         .setShard(SHARD)

@@ -66,7 +66,7 @@ class ReplicaAllocationTest {
         allocate();
         ShardRouting replica = replica(0);
 
-        apply(ShardEvents.started(state, started(replica, 0)));
+        apply(TestCluster.reportStarted(state, started(replica, 0)));
 
         assertThat(inSync(0)).doesNotContain(replica.getAllocationId());
     }
@@ -349,7 +349,7 @@ class ReplicaAllocationTest {
     }
 
     private void start(ShardRouting copy, long term) {
-        apply(ShardEvents.started(state, started(copy, term)));
+        apply(TestCluster.reportStarted(state, started(copy, term)));
         if (!copy.getNodeId().isEmpty()) {
             disks.put(copy.getAllocationId(), copy.getNodeId());
         }

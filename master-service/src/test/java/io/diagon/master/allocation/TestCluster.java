@@ -15,6 +15,7 @@ import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.PrimaryHandoffCommand;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.cluster.ShardStartedCommand;
+import io.diagon.protocol.cluster.ShardsStartedCommand;
 import io.diagon.protocol.cluster.UpdateClusterSettingsCommand;
 import io.diagon.protocol.cluster.UpdateIndexSettingsCommand;
 import io.diagon.protocol.common.ShardId;
@@ -126,7 +127,7 @@ final class TestCluster {
     void startAll() {
         for (String index : state.indices().keySet()) {
             for (ShardRouting copy : List.copyOf(copies(index))) {
-                apply(ShardEvents.started(
+                apply(reportStarted(
                         state,
                         ShardStartedCommand.newBuilder()
                                 .setShard(id(index, copy.getShard()))
@@ -222,5 +223,10 @@ final class TestCluster {
 
     private long term(String index, int shard) {
         return state.indexByUuid(index).orElseThrow().getPrimaryTerms(shard);
+    }
+
+    static Decision reportStarted(ClusterState state, ShardStartedCommand report) {
+        return ShardEvents.started(
+                state, ShardsStartedCommand.newBuilder().addShards(report).build());
     }
 }

@@ -109,4 +109,15 @@ class StateLimitsTest extends SharedClusterTest {
         assertBadRequest("PUT", "/names/_doc/1", document(60, 40_000), "total length of field names");
         rest.put("/names/_doc/1", document(1, 40_000));
     }
+
+    @Test
+    void aSplitCountsTheReplicasThatItsTargetInherits() {
+        rest.put("/_cluster/settings", "{\"persistent\": {\"cluster.max_shards_per_node\": 20}}");
+        rest.put("/first", "{\"settings\": {\"number_of_shards\": 1, \"number_of_replicas\": 0}}");
+        rest.put("/_cluster/settings", "{\"persistent\": {\"cluster.routing.allocation.enable\": \"none\"}}");
+        rest.post("/first/_split?wait_for_completion=false", "{\"settings\": {\"number_of_shards\": 4}}");
+
+        assertBadRequest("PUT", "/first/_settings", "{\"number_of_replicas\": 9}", "total shards");
+        rest.put("/first/_settings", "{\"number_of_replicas\": 1}");
+    }
 }

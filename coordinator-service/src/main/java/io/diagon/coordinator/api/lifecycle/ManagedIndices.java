@@ -18,11 +18,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.function.Function;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Moves indices through their policies. Each step is stored in the cluster state before the next begins. Thread-safe.
  */
 public final class ManagedIndices {
+    private static final Logger LOG = LoggerFactory.getLogger(ManagedIndices.class);
     /** Ends a run in a policy whose transitions form a cycle. */
     private static final int MAX_STEPS = 50;
 
@@ -109,7 +112,7 @@ public final class ManagedIndices {
                 matches.stream()
                         .filter(match -> match.policy().getUpdatedMillis() <= index.getCreationMillis())
                         .findFirst()
-                        .ifPresent(match -> store(
+                        .ifPresent(match -> attach(
                                 index,
                                 isLeftOut || isRestricted(state, index) || !match.equals(matches.getFirst())
                                         ? ManagedIndex.newBuilder()
@@ -118,6 +121,18 @@ public final class ManagedIndices {
                                                 "",
                                                 cluster.clock().millis())));
             }
+        }
+    }
+
+    /** The share of one owner may be full. The next round tries again, and the other indices need not wait for it. */
+    private void attach(IndexMetadata index, ManagedIndex.Builder managed) {
+        try {
+            store(index, managed);
+        } catch (SearchException refused) {
+            if (refused.code().status() >= 500) {
+                throw refused;
+            }
+            LOG.warn("an index cannot get its policy [{}]: {}", index.getName(), refused.getMessage());
         }
     }
 

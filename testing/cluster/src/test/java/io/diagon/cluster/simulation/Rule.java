@@ -55,9 +55,7 @@ enum Rule {
             "inSync.contains(copy.getAllocationId())",
             "!inSync.isEmpty() && !copy.getSearchOnly()"),
     ACCEPT_STARTED_ONLY_IN_ITS_TERM(
-            "master/allocation/ShardEvents",
-            "command.getPrimaryTerm() != index.get().getPrimaryTerms(number)",
-            "false"),
+            "master/allocation/ShardEvents", "command.getPrimaryTerm() != index.getPrimaryTerms(number)", "false"),
     NEW_TERM_FOR_A_NEW_PRIMARY(
             "master/allocation/PrimaryShardAllocator", "index.incrementPrimaryTerm(lostPrimary.getShard());", ""),
     ONE_COPY_PER_NODE(
