@@ -52,11 +52,10 @@ public final class FairExecutor implements Executor, AutoCloseable {
     /**
      * Makes the tasks those of the {@link CpuScheduler}.
      *
-     * @param spareThreads serve further groups, and tasks that pass long ones
      * @param lowersLongTasks whether a task gets a low priority after 50 ms of CPU
      * @param onCpu gets the CPU time of each user
      */
-    public record Scheduling(int spareThreads, boolean lowersLongTasks, ObjLongConsumer<String> onCpu) {}
+    public record Scheduling(boolean lowersLongTasks, ObjLongConsumer<String> onCpu) {}
 
     /** A task that may pass the long tasks of its own group, unless one of them has the same shape. */
     public interface Shaped extends Runnable {
@@ -107,16 +106,18 @@ public final class FairExecutor implements Executor, AutoCloseable {
     }
 
     public FairExecutor(int threads, int capacity, ThreadFactory factory) {
-        this(threads, capacity, null, factory);
+        this(threads, 0, capacity, null, factory);
     }
 
     /**
      * @param threads that one group may use
+     * @param spareThreads serve further groups, and tasks that pass long ones
      * @param capacity of all queues together
      */
-    public FairExecutor(int threads, int capacity, @Nullable Scheduling scheduling, ThreadFactory factory) {
+    public FairExecutor(
+            int threads, int spareThreads, int capacity, @Nullable Scheduling scheduling, ThreadFactory factory) {
         this.threads = threads;
-        this.maxThreads = threads + (scheduling == null ? 0 : scheduling.spareThreads());
+        this.maxThreads = threads + spareThreads;
         this.capacity = capacity;
         this.scheduling = scheduling;
         this.factory = factory;

@@ -53,8 +53,9 @@ class FairExecutorTest {
     private static FairExecutor withSpareThreads() {
         return new FairExecutor(
                 1,
+                2,
                 100,
-                new FairExecutor.Scheduling(2, true, (_, _) -> {}),
+                new FairExecutor.Scheduling(true, (_, _) -> {}),
                 Thread.ofPlatform().factory());
     }
 

@@ -37,8 +37,9 @@ public final class ScriptThreads implements AutoCloseable {
         this.maxTime = maxTime;
         threads = new FairExecutor(
                 count,
+                SPARE_THREADS,
                 MAX_WAITING,
-                new FairExecutor.Scheduling(SPARE_THREADS, false, (_, _) -> {}),
+                new FairExecutor.Scheduling(false, (_, _) -> {}),
                 SandboxThread.factory(name + "-"));
     }
 

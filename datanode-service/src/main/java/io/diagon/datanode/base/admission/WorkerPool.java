@@ -43,9 +43,9 @@ public final class WorkerPool implements AutoCloseable {
     private final LongAdder rejected = new LongAdder();
     private WorkerPool remote = this;
 
-    /** A pool for the node's own work. */
+    /** A pool for the node's own work. It has spare threads, so the shards of one owner cannot hold all. */
     public WorkerPool(String name, int threads, int queueCapacity) {
-        this(name, threads, queueCapacity, null, new Ledger(), platformThreads(name));
+        this(name, threads, Math.ceilDiv(threads, 2), queueCapacity, null, new Ledger(), platformThreads(name));
     }
 
     /**
@@ -65,8 +65,9 @@ public final class WorkerPool implements AutoCloseable {
         return new WorkerPool(
                 name,
                 threads,
+                spareThreads(threads),
                 queueCapacity,
-                new FairExecutor.Scheduling(spareThreads(threads), lowersLongTasks, ledger::addCpu),
+                new FairExecutor.Scheduling(lowersLongTasks, ledger::addCpu),
                 ledger,
                 platformThreads(name));
     }
@@ -79,8 +80,9 @@ public final class WorkerPool implements AutoCloseable {
         return new WorkerPool(
                 name,
                 threads,
+                Math.ceilDiv(threads, 2),
                 queueCapacity,
-                new FairExecutor.Scheduling(Math.ceilDiv(threads, 2), false, ledger::addCpu),
+                new FairExecutor.Scheduling(false, ledger::addCpu),
                 ledger,
                 SandboxThread.factory("diagon-" + name + "-"));
     }
@@ -93,6 +95,7 @@ public final class WorkerPool implements AutoCloseable {
     private WorkerPool(
             String name,
             int threads,
+            int spareThreads,
             int queueCapacity,
             FairExecutor.@Nullable Scheduling scheduling,
             Ledger ledger,
@@ -100,7 +103,7 @@ public final class WorkerPool implements AutoCloseable {
         this.name = name;
         this.queueCapacity = queueCapacity;
         this.ledger = ledger;
-        this.executor = new FairExecutor(threads, queueCapacity, scheduling, factory);
+        this.executor = new FairExecutor(threads, spareThreads, queueCapacity, scheduling, factory);
         this.beside = Executors.newCachedThreadPool(factory);
         this.freeBeside = new Semaphore(TASKS_BESIDE_A_THREAD * threads);
     }

@@ -23,8 +23,9 @@ final class EngineDefinition {
     /** The owners of indices take turns. Each shard has one task at most. */
     private static final FairExecutor BACKGROUND = new FairExecutor(
             4,
+            12,
             Integer.MAX_VALUE,
-            new FairExecutor.Scheduling(12, false, (_, _) -> {}),
+            new FairExecutor.Scheduling(false, (_, _) -> {}),
             Thread.ofPlatform().name("diagon-mapping-", 0).daemon().factory());
 
     private final ShardLifecycle lifecycle;
