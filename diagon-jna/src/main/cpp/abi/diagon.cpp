@@ -15,8 +15,8 @@
 #include "analysis/library_tokens.h"
 #include "base/allocation_guard.h"
 #include "base/cancellation.h"
-#include "base/depth_guard.h"
 #include "base/error.h"
+#include "base/event_loop.h"
 #include "base/group_memory.h"
 #include "base/memory.h"
 #include "base/scheduler.h"
@@ -214,12 +214,15 @@ int32_t guarded(F&& body) noexcept {
 // For calls that change no shard, so that any of their allocations may fail.
 template <typename F>
 int32_t guarded_read(F&& body, const volatile int32_t* cancelled = nullptr) noexcept {
-  return guarded([&] {
+  const int32_t code = guarded([&] {
     AllocationGuard::admit_call();
     const diagon::CancellationScope cancellation(cancelled);
     const AllocationGuard guard;
     body();
   });
+  // Code between the check and this function may have turned the cancellation into any error.
+  const bool is_overdue = code != DIAGON_OK && diagon::EventLoop::is_overdue();
+  return is_overdue ? static_cast<int32_t>(ErrorCode::kWorkerThreadRequired) : code;
 }
 
 // A replay needs no admission, because the node has held its operations before.
@@ -404,11 +407,10 @@ int32_t diagon_shard_download_file(diagon_shard shard, int32_t* changed) noexcep
   return guarded_without_pin([&] { *changed = shards().get(shard)->download_file() ? 1 : 0; });
 }
 
-void diagon_set_no_disk_wait(int32_t enabled) noexcept {
-  thread_local std::optional<diagon::NoDiskWait> scope;
+void diagon_set_event_loop(int32_t enabled) noexcept {
+  thread_local std::optional<std::pair<diagon::EventLoop, diagon::NoDiskWait>> scope;
   scope.reset();
   if (enabled != 0) scope.emplace();
-  diagon::DepthGuard::set_event_loop(enabled != 0);
 }
 
 void diagon_set_text_library(diagon_text_library library) noexcept { diagon::text_library::set(library); }
@@ -481,6 +483,7 @@ int32_t diagon_shard_get(diagon_shard shard, const uint8_t* request, int64_t req
                          diagon_buffer* out) noexcept {
   return guarded_read([&] {
     const auto open = shards().get(shard);
+    diagon::EventLoop::leave_if_large(static_cast<size_t>(request_length));
     const auto get = decode<GetRequest>(request, request_length);
     auto response = get.restriction().empty() ? open->get(get) : diagon::get_restricted(*open, get);
     diagon::add_stored_fields(*open, get, response);

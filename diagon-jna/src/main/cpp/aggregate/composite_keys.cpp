@@ -124,6 +124,10 @@ std::optional<std::span<const uint32_t>> CompositeKeys::competitive(const DocWin
 
 CompositeKeys::After CompositeKeys::after(const google::protobuf::RepeatedPtrField<v1::Value>& values) const {
   After after{std::vector<uint64_t>(words_, 0), false};
+  // An invalid value fails whatever the earlier ones find, because they also find the values of hidden documents.
+  for (int p = 0; p < std::ssize(parts_); ++p) {
+    if (values[p].kind_case() != v1::Value::KIND_NOT_SET) parts_[static_cast<size_t>(p)].source->place_of(values[p]);
+  }
   bool fill = false;  // the remaining fields have their highest code
   for (size_t p = 0; p < parts_.size(); ++p) {
     const Part& part = parts_[p];

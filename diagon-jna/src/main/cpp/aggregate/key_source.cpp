@@ -120,7 +120,9 @@ class Numbers {
   static constexpr bool ascends = true, has_all_codes = true;
 
   Numbers(const ValuesSource& source, const QueryContext& context)
-      : kind_(source.kind()), is_boolean_(source.field() != nullptr && source.field()->type == v1::BOOLEAN) {
+      : kind_(source.kind()),
+        is_mapped_(source.field() != nullptr || source.missing()),
+        is_boolean_(source.field() != nullptr && source.field()->type == v1::BOOLEAN) {
     if (auto range = value_bounds(source, context)) codes_ = {rank(range->first), rank(range->second)};
   }
   uint64_t max_code() const { return codes_.max_code(); }
@@ -133,7 +135,7 @@ class Numbers {
     return source.missing() ? std::optional(codes_.code_of(rank(*source.missing()))) : std::nullopt;
   }
   Place place_of(const v1::Value& value) const {
-    if (codes_.empty) return {Place::kAboveAll, 0};
+    if (!is_mapped_) return {Place::kAboveAll, 0};
     if (is_boolean_) {
       std::string text = text_of(value);
       if (text != "true" && text != "false")
@@ -166,7 +168,7 @@ class Numbers {
   int64_t rank(int64_t value) const noexcept { return kind_ == Column::Kind::kUnsigned ? value ^ INT64_MIN : value; }
 
   Column::Kind kind_;
-  bool is_boolean_;
+  bool is_mapped_, is_boolean_;
   CodeRange codes_;
 };
 

@@ -5,6 +5,7 @@
 
 #include "aggregate/aggregator.h"
 #include "aggregate/values_source.h"
+#include "base/cancellation.h"
 
 namespace diagon {
 namespace {
@@ -135,6 +136,7 @@ class MatrixStatsAggregator final : public Aggregator {
       differences_[field] = values_[field][i] * n - stats.fields[field].sum;
     }
     if (stats.count == 1) return;
+    CancellationScope::check();
     double* covariance = stats.covariances.data();
     for (size_t row = 0; row < sources_.size(); ++row) {
       for (size_t column = row + 1; column < sources_.size(); ++column)

@@ -36,8 +36,6 @@ class SamplerAggregator final : public Aggregator {
     if (!values_) return;
     keys_->begin_segment(segment);
     column_ = values_->column(segment);
-    if (column_ != nullptr && column_->multi_valued())
-      throw Error(ErrorCode::kIllegalArgument, "Sample diversifying key must be a single valued-field");
   }
 
   void collect(std::span<const uint32_t> docs, const uint32_t* owners) override {
@@ -74,7 +72,9 @@ class SamplerAggregator final : public Aggregator {
   }
 
   int64_t key_of(uint32_t doc) {
-    if (column_ != nullptr && column_->has_value(doc)) return keys_->key_of(column_->value_at(doc));
+    const auto [begin, end] = column_ == nullptr ? Column::Indexes{0, 0} : column_->indexes_of(doc);
+    if (end - begin > 1) reject_argument("Sample diversifying key must be a single valued-field");
+    if (begin != end) return keys_->key_of(column_->value_at(begin));
     return keys_ && keys_->missing() ? *keys_->missing() : values_ && values_->is_string() ? -1 : 0;
   }
 

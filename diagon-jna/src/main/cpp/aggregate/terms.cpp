@@ -177,7 +177,9 @@ class TermsAggregator final : public StreamingAggregator {
     auto is_slow = [](const v1::Aggregation& sub) { return sub.has_top_hits() || sub.has_percentiles(); };
     const uint64_t keys_per_bucket = std::ranges::any_of(aggregation.sub_aggregations(), is_slow) ? 2 : 16;
     return !sub_aggregators_.empty() && !sub_aggregators_.has_doc_counts() && !wants_empty_buckets() &&
-           !spec_.has_significance() && keys_.size() / keys_per_bucket > spec_.shard_size();
+           !spec_.has_significance() && keys_.size() / keys_per_bucket > spec_.shard_size() &&
+           !context_.snapshot
+                .hides_documents();  // their keys count, and the errors of a sub-aggregation show the choice
   }
   // Numbers the buckets, and passes their documents to the sub-aggregations.
   void collect_deferred(std::span<Candidate> buckets) {
@@ -322,7 +324,7 @@ class TermsAggregator final : public StreamingAggregator {
   void find_all_verdicts() {
     // The errors of a regular expression must not reveal hidden terms.
     for (size_t i = 0; i < context_.snapshot.segment_count(); ++i) {
-      if (context_.snapshot.segment(i).counted_docs() != context_.snapshot.segment(i).max_doc()) return;
+      if (context_.snapshot.segment(i).hides_documents()) return;
     }
     const BitSet accepted =
         filter_.accepted_in(context_.snapshot.ordinals(source_.field()->name).terms(), *context_.deadline);

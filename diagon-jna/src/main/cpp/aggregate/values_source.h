@@ -61,6 +61,7 @@ class ValuesSource {
     uint64_t docs_with_value;
   };
   // Covers all segments. Empty if there is no value, or if the values are streamed or have another kind.
+  // Also empty if documents are hidden, because the memory of a request would tell their values.
   std::optional<Bounds> bounds(Column::Kind kind = Column::Kind::kLong) const;
 
   double to_double(int64_t value) const noexcept { return as_double(kind_, value); }

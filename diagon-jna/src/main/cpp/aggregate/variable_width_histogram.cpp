@@ -1,4 +1,5 @@
 #include <algorithm>
+#include <tuple>
 
 #include "aggregate/aggregator.h"
 #include "aggregate/values_source.h"
@@ -69,14 +70,14 @@ class VariableWidthHistogramAggregator final : public Aggregator {
     uint32_t bucket = 0;
   };
 
-  // Passes the documents to the sub-aggregations in their order.
+  // Passes the documents to the sub-aggregations in their order, once for each bucket.
   void collect_buckets() {
     if (sub_aggregators_.empty()) return;
     std::vector<Match> ordered = matches_;
     reserve_memory(context_, ordered.size() * sizeof(Match));
-    std::sort(ordered.begin(), ordered.end(), [](const Match& a, const Match& b) {
-      return a.segment != b.segment ? a.segment < b.segment : a.doc < b.doc;
-    });
+    auto key = [](const Match& match) { return std::tie(match.segment, match.doc, match.bucket); };
+    std::ranges::sort(ordered, {}, key);
+    ordered.erase(std::ranges::unique(ordered, {}, key).begin(), ordered.end());
     std::vector<uint32_t> docs, buckets;
     for (size_t i = 0; i < ordered.size(); ++i) {
       if (i == 0 || ordered[i].segment != ordered[i - 1].segment) sub_aggregators_.begin_segment(ordered[i].segment);

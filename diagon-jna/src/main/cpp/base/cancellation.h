@@ -4,6 +4,8 @@
 #include <new>
 #include <utility>
 
+#include "base/event_loop.h"
+
 namespace diagon {
 
 // It is a std::bad_alloc, because operator new throws it too. So lenient queries do not ignore it either.
@@ -11,8 +13,8 @@ struct Cancelled final : std::bad_alloc {
   const char* what() const noexcept override { return "task cancelled"; }
 };
 
-// Lets code without a Deadline end a cancelled request. An AllocationGuard checks it, so only a long loop that
-// allocates nothing has to.
+// Lets code without a Deadline end a cancelled request, or an overdue call on an EventLoop. An AllocationGuard checks
+// it, so only a long loop that allocates nothing has to.
 class CancellationScope {
  public:
   // The host sets the flag, which may be null.
@@ -22,7 +24,7 @@ class CancellationScope {
 
   static const volatile int32_t* flag() noexcept { return flag_; }
   static void check() {
-    if (flag_ != nullptr && *flag_ != 0) throw Cancelled();
+    if ((flag_ != nullptr && *flag_ != 0) || EventLoop::is_overdue()) throw Cancelled();
   }
 
  private:

@@ -3,6 +3,7 @@
 #include <string>
 
 #include "base/error.h"
+#include "base/event_loop.h"
 
 namespace diagon {
 
@@ -15,31 +16,26 @@ class DepthGuard {
   // 32 MiB, and an event loop with its 1 MiB takes only a few levels. Other levels need less than 2 KiB.
   static constexpr int kMaxDepth = 512, kMaxDepthOfEventLoop = 6;
 
-  // Throws kIllegalArgument beyond kMaxDepth. `what` names the input in the message.
+  // Throws kIllegalArgument beyond kMaxDepth, and leaves an event loop. `what` names the input in the message.
   explicit DepthGuard(const char* what, int levels = 1) : levels_(levels) {
-    if (depth_ + levels > max_depth_) fail(what, depth_ + levels);
+    if (depth_ + levels > kMaxDepthOfEventLoop) check(what, depth_ + levels);
     depth_ += levels;
   }
   ~DepthGuard() { depth_ -= levels_; }
   DepthGuard(const DepthGuard&) = delete;
   DepthGuard& operator=(const DepthGuard&) = delete;
 
-  // On an event loop, a guard throws WorkerThreadRequired beyond kMaxDepthOfEventLoop.
-  static void set_event_loop(bool is_event_loop) noexcept {
-    max_depth_ = is_event_loop ? kMaxDepthOfEventLoop : kMaxDepth;
-  }
-
   // Whether the stack certainly has room for a call into the JVM.
   static bool is_shallow() noexcept { return depth_ < kMaxDepth / 4; }
 
  private:
-  [[noreturn, gnu::cold, gnu::noinline]] static void fail(const char* what, int depth) {
-    if (depth <= kMaxDepth) throw WorkerThreadRequired();
+  [[gnu::noinline]] static void check(const char* what, int depth) {
+    if (depth <= kMaxDepth) return EventLoop::leave();
     reject_argument(std::string(what) + " is nested too deeply, more than [" + std::to_string(kMaxDepth) + "] levels");
   }
 
   const int levels_;
-  static inline thread_local int depth_ = 0, max_depth_ = kMaxDepth;
+  static inline thread_local int depth_ = 0;
 };
 
 }  // namespace diagon

@@ -2,6 +2,7 @@
 
 #include <atomic>
 
+#include "base/cancellation.h"
 #include "base/error.h"
 
 namespace diagon::text_library {
@@ -17,6 +18,7 @@ bool is_set() noexcept { return host_library != nullptr; }
 
 v1::TextResponse call(const v1::TextRequest& request) {
   if (!is_set()) throw Error(ErrorCode::kIllegalState, "the engine has no text library");
+  if (!request.has_close()) CancellationScope::check();
   const std::string bytes = request.SerializeAsString();
   v1::TextResponse response;
   if (host_library.load()(reinterpret_cast<const uint8_t*>(bytes.data()), static_cast<int64_t>(bytes.size()),

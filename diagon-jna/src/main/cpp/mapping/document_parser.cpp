@@ -208,12 +208,12 @@ class DocumentWalker {
                                                  std::to_string(options_.max_nested) +
                                                  "]. This limit can be set by changing the "
                                                  "[index.mapping.nested_objects.limit] index level setting.");
+    sink_.begin_nested(*known.nested);
     // Ends the nested document after an error too, because the walk of an acknowledged document continues.
     struct Scope {
       FieldSink& sink;
       ~Scope() { sink.end_nested(); }
     } scope{sink_};
-    sink_.begin_nested(*known.nested);
     if (FeatureLevelScope::allows_version_1_1()) add_constants(known.nested);
     object(value.get_object().value_unsafe(), path, depth + 1, &known);
   }

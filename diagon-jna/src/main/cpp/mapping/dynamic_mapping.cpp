@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <string_view>
 
+#include "base/depth_guard.h"
 #include "base/error.h"
 #include "base/text_library.h"
 #include "mapping/schema.h"
@@ -125,6 +126,22 @@ void substitute(v1::FieldMapping& field, const std::string& name, const std::str
 // have gigabytes of them.
 constexpr size_t kMaxPathBytes = 2'000'000;
 
+void check_path_bytes(size_t bytes) {
+  if (bytes > kMaxPathBytes)
+    reject_argument("Limit of total length of field names [" + std::to_string(kMaxPathBytes) + "] has been exceeded");
+}
+
+// Includes the fields that templates add below the path of a value.
+size_t path_bytes(const google::protobuf::RepeatedPtrField<v1::FieldMapping>& fields, size_t prefix) {
+  const DepthGuard guard("the mapping");
+  size_t bytes = 0;
+  for (const auto& field : fields) {
+    const size_t length = prefix + field.name().size();
+    bytes += length + path_bytes(field.properties(), length + 1) + path_bytes(field.fields(), length + 1);
+  }
+  return bytes;
+}
+
 // The rules of any other object apply to its members only when the schema has it.
 bool is_plain_object(const v1::FieldMapping& field) {
   return is_object(field.type()) && !field.has_enabled() && !field.disable_objects() &&
@@ -156,10 +173,15 @@ void add_fields(const v1::IndexMapping& missing, v1::IndexMapping& into) {
 }
 
 std::shared_ptr<const Schema> with_fields(const Schema& schema, const v1::IndexMapping& missing) {
+  check_path_bytes(path_bytes(missing.properties(), 0));
   v1::IndexMapping mapping = schema.mapping();
   add_fields(missing, mapping);
   mapping.set_version(mapping.version() + 1);
-  return std::make_shared<const Schema>(std::move(mapping), schema.shared_analyzers());
+  auto extended = std::make_shared<const Schema>(std::move(mapping), schema.shared_analyzers());
+  for (const std::string& name : extended->repeated_names()) {
+    if (!schema.repeated_names().contains(name)) fail_mapping_conflict(name);
+  }
+  return extended;
 }
 
 MissingFields::MissingFields(const Schema& schema, MappingLimits limits, v1::IndexMapping& missing)
@@ -176,9 +198,7 @@ void MissingFields::count(size_t fields) {
 v1::FieldMapping& MissingFields::place(std::string_view path, size_t depth) {
   auto [at, added] = places_.try_emplace(std::string(path), nullptr);
   if (!added) return *at->second;
-  path_bytes_ += path.size();
-  if (path_bytes_ > kMaxPathBytes)
-    reject_argument("Limit of total length of field names [" + std::to_string(kMaxPathBytes) + "] has been exceeded");
+  check_path_bytes(path_bytes_ += path.size());
   size_t dot = path.rfind('.');
   if (std::string_view owner = schema_.owner(path); schema_.object(owner)->is_flat)
     dot = owner.empty() ? std::string_view::npos : owner.size();

@@ -146,6 +146,7 @@ void Schema::add_object(const google::protobuf::RepeatedPtrField<v1::FieldMappin
                         const std::string& prefix, const ObjectDef& parent) {
   for (const auto& child : properties) {
     std::string name = joined(prefix, child.name());
+    if (fields_.contains(name) || objects_.contains(name)) repeated_names_.insert(name);
     if (is_object(child.type())) {
       ObjectDef object = parent;
       if (child.type() == v1::NESTED) object.nested = add_nested(child, name, parent.nested);
@@ -196,6 +197,7 @@ FieldDef* Schema::add_field(const v1::FieldMapping& mapping, const std::string& 
   auto [at, added] = fields_.try_emplace(name);
   FieldDef& field = at->second;
   if (added) field.number = static_cast<uint32_t>(fields_.size() - 1);
+  if (!added || objects_.contains(name) || aliases_.contains(name)) repeated_names_.insert(name);
   field.name = name;
   field.nested = nested;
   const FieldTypeDef type = definition_of(mapping.type());

@@ -6,6 +6,7 @@
 #include <map>
 #include <memory>
 #include <optional>
+#include <set>
 #include <string>
 #include <string_view>
 #include <unordered_map>
@@ -251,6 +252,8 @@ class Schema {
   const v1::Similarity& similarity(const std::string& name = "") const;
   // The number of fields that index.mapping.total_fields.limit counts.
   size_t field_count() const noexcept { return field_count_; }
+  // The names with several definitions. Only version 1.0 has stored such mappings.
+  const std::set<std::string>& repeated_names() const noexcept { return repeated_names_; }
   // Whether a field has a library_analyzer.
   bool has_library_analyzers() const noexcept { return has_library_analyzers_; }
   const AnalyzerRegistry& analyzers() const noexcept { return *analyzers_; }
@@ -274,6 +277,7 @@ class Schema {
   v1::IndexMapping mapping_;
   std::shared_ptr<const AnalyzerRegistry> analyzers_;
   size_t field_count_ = 0;
+  std::set<std::string> repeated_names_;
   std::optional<v1::SourceFilter> stored_paths_;
   std::map<std::string, FieldDef, std::less<>> fields_;
   std::vector<const FieldDef*> constants_;

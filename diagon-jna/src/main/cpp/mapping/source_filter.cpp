@@ -5,20 +5,17 @@
 #include <algorithm>
 #include <cmath>
 
+#include "base/cancellation.h"
 #include "base/depth_guard.h"
 #include "base/error.h"
 #include "mapping/schema.h"
 #include "mapping/source_parser.h"
-#include "store/pages.h"
 #include "values/number.h"
 
 namespace diagon {
 namespace {
 
 using simdjson::dom::element;
-
-// Some milliseconds. The time of earlier requests says nothing about the next document.
-constexpr uint64_t kMaxStepsOfEventLoop = 5'000'000;
 
 // The includes or excludes of a filter. The stored fields of a mapping make thousands of names, so these are sorted.
 class PathPatterns {
@@ -110,8 +107,7 @@ class SourceFiltering::Filter {
       const uint64_t steps = path_.size() * (includes_.steps_per_char() + excludes_.steps_per_char());
       if (steps > steps_left_) reject_argument("the patterns of [_source] are too many or too long for the document");
       steps_left_ -= steps;
-      all_steps_ += steps;
-      if (all_steps_ > kMaxStepsOfEventLoop && NoDiskWait::is_active()) throw WorkerThreadRequired();
+      if (steps_left_ >> 20 != (steps_left_ + steps) >> 20) CancellationScope::check();
       const bool is_included = included || includes_.matches(path_);
       if ((is_included || value.is_object() || value.is_array()) && !excludes_.matches(path_)) {
         const size_t before = out_.size();
@@ -140,7 +136,6 @@ class SourceFiltering::Filter {
   const PathPatterns includes_, excludes_;
   const Use use_;
   uint64_t steps_left_ = 0;
-  uint64_t all_steps_ = 0;  // for all documents
   SourceParser parser_;
   std::string path_, out_;
 };

@@ -3,6 +3,7 @@
 #include <sodium.h>
 
 #include "base/depth_guard.h"
+#include "base/event_loop.h"
 #include "query/children.h"
 #include "query/clauses/clauses.h"
 #include "query/scorers/doc_set.h"
@@ -161,7 +162,7 @@ class CachedFilterWeight final : public Weight {
   [[gnu::noinline]] bool try_fill(QueryCache::Slot& slot, Scorer* filter, uint32_t max_doc) const {
     constexpr double kMaxEventLoopWork = 1e6;
     const Work work = filter == nullptr ? Work() : filter->work();
-    if (NoDiskWait::is_active() && work.setup + work.list > kMaxEventLoopWork) throw WorkerThreadRequired();
+    if (work.setup + work.list > kMaxEventLoopWork) EventLoop::leave();
     *slot.spent = 0;  // other searches do not list it at the same time, or right after a timeout
     auto matches = std::make_shared<DocSet>(max_doc);
     std::array<uint32_t, kBatch> docs;

@@ -3,6 +3,7 @@
 #include <array>
 #include <utility>
 
+#include "base/cancellation.h"
 #include "base/depth_guard.h"
 #include "query/cached_filter.h"
 #include "query/clauses/clauses.h"
@@ -10,7 +11,6 @@
 #include "query/explain.h"
 #include "query/profiler.h"
 #include "query/script/derived_field.h"
-#include "store/pages.h"
 
 namespace diagon {
 namespace {
@@ -55,9 +55,7 @@ WeightPtr Compiler::compile(const v1::Query& query, float outer_boost, bool scor
     throw Error(ErrorCode::kParsing,
                 "The query is nested too deeply, more than [" + std::to_string(kMaxDepth) + "] levels");
   }
-  // A query with the shape of a short one may have costly patterns. It must not hold an event loop for all its clauses.
-  if (NoDiskWait::is_active() && context_.deadline != nullptr && context_.deadline->expired())
-    throw WorkerThreadRequired();
+  CancellationScope::check();
   if (query.has_boost() && !(query.boost() >= 0)) {
     throw Error(ErrorCode::kIllegalArgument,
                 "negative [boost] are not allowed in [boost: " + std::to_string(query.boost()) +

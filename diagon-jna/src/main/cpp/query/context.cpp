@@ -12,23 +12,23 @@
 namespace diagon {
 namespace {
 
-[[noreturn]] void too_large(const char* breaker, const char* what, uint64_t bytes, uint64_t limit) {
-  throw Error(ErrorCode::kCircuitBreaking,
-              "[" + std::string(breaker) + "] Data too large, data for [" + what + "] would be [" +
-                  std::to_string(bytes) + "b], which is larger than the limit of [" + std::to_string(limit) + "b]");
+// The text leaves out the bytes of the request, because they depend on documents that its user may not see.
+[[noreturn]] void too_large(const char* breaker, const char* what, uint64_t limit) {
+  throw Error(ErrorCode::kCircuitBreaking, "[" + std::string(breaker) + "] Data too large, data for [" + what +
+                                               "] would be larger than the limit of [" + std::to_string(limit) + "b]");
 }
 
 }  // namespace
 
 void MemoryBudget::reserve(uint64_t bytes, const char* what) {
-  if (bytes > limit_ - used()) too_large("request", what, used() + bytes, limit_);
+  if (bytes > limit_ - used()) too_large("request", what, limit_);
   const uint64_t allowed = native_memory::limit();
   // Large requests can fill the limit. A small one passes anyway, so each thread may exceed the limit by this share.
   const bool is_small = used() + bytes <= allowed / 256;
   while (allowed != 0 && !is_small) {
     const uint64_t total = native_memory::total() + bytes;
     if (total <= allowed) break;
-    if (!AllocationGuard::reclaim(bytes)) too_large("parent", what, total, allowed);
+    if (!AllocationGuard::reclaim(bytes)) too_large("parent", what, allowed);
   }
   held_.add(bytes);
 }
@@ -41,11 +41,9 @@ Deadline::Deadline(int64_t timeout_millis, const volatile int32_t* cancelled)
 bool Deadline::expired() const {
   do {
     if (limited_ && std::chrono::steady_clock::now() >= end_) noticed_ = true;
-    if (cancelled_ == nullptr) {  // the work of no single request, which may hold a lock
-      CancellationScope::check();
-      break;
-    }
-    if (*cancelled_ != 0) throw Error(ErrorCode::kTaskCancelled, "task cancelled");
+    if (cancelled_ != nullptr && *cancelled_ != 0) throw Error(ErrorCode::kTaskCancelled, "task cancelled");
+    CancellationScope::check();
+    if (cancelled_ == nullptr) break;  // the work of no single request, which may hold a lock
     AllocationGuard::check_revoked();
   } while (!noticed_ && !scheduler::await_turn());
   return noticed_;

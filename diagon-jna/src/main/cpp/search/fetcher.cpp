@@ -8,6 +8,7 @@
 #include <vector>
 
 #include "base/cancellation.h"
+#include "base/event_loop.h"
 #include "encoding/packing.h"
 #include "mapping/schema.h"
 #include "mapping/source_filter.h"
@@ -192,6 +193,7 @@ DocumentFetcher::DocumentFetcher(const QueryContext& context, const v1::FetchSpe
 DocumentFetcher::~DocumentFetcher() = default;
 
 void DocumentFetcher::Parts::add(const HitDocuments& hits, StoredDocument& stored, v1::FetchedDocument& out) {
+  if (has_steps() || filtering) EventLoop::leave_if_large(stored.source.size() + stored.stored_fields.size());
   out.mutable_id()->swap(stored.id);
   if (!nested && !stored.routing.empty()) out.set_routing(stored.routing);
   if (spec.version()) out.set_version(stored.version);

@@ -4,6 +4,7 @@
 #include <optional>
 #include <set>
 
+#include "base/event_loop.h"
 #include "search/security/restricted_snapshot.h"
 #include "search/source_fields.h"
 
@@ -24,6 +25,7 @@ v1::FetchSpec named_fields(const Schema& schema, const google::protobuf::Repeate
 
 void add_stored_fields(const Shard& shard, const v1::GetRequest& request, v1::GetResponse& response) {
   if (std::ranges::all_of(request.documents(), [](const auto& each) { return each.stored_fields().empty(); })) return;
+  EventLoop::leave();
   const auto snapshot = shard.snapshot();
   const auto permitted = restrict_snapshot(*snapshot, request.restriction());
   MemoryBudget memory;

@@ -7,6 +7,7 @@
 #include <optional>
 #include <set>
 
+#include "base/event_loop.h"
 #include "query/compiler.h"
 #include "query/complete_fields.h"
 #include "query/knn_search.h"
@@ -87,6 +88,7 @@ class MessageSpace {
   }
   template <typename Message>
   const Message& parse(std::string_view bytes) {
+    EventLoop::leave_if_large(bytes.size());
     auto& message = make<Message>();
     if (bytes.size() > INT32_MAX || !message.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
       throw Error(ErrorCode::kIllegalArgument, "request is malformed, or nested too deeply");
@@ -135,7 +137,7 @@ auto reporting_query_errors(F&& f) {
 // event loop must not wait for a helper that reads the disk.
 bool may_have_helpers(const v1::ShardSearchRequest& request) {
   return request.restriction().empty() && request.documents().empty() && !has_script_host() &&
-         !NoDiskWait::is_active() && !request.profile() && request.terminate_after() == 0;
+         !EventLoop::is_current() && !request.profile() && request.terminate_after() == 0;
 }
 
 void run_query(const Snapshot& shard, const QueryContext& context, const v1::ShardSearchRequest& request,

@@ -35,11 +35,7 @@ uint32_t next_live_batch(Scorer& scorer, const BitSet& live, uint32_t& from, uin
 // The bounds of a column include hidden documents. A user would learn them from the errors of the documents that a
 // search does not skip.
 bool has_hidden_bounds(const Snapshot& snapshot, const v1::SortField& sort) {
-  if (sort.doc() || sort.shard_doc() || sort.field() == "_seq_no") return false;
-  for (size_t i = 0; i < snapshot.segment_count(); ++i) {
-    if (snapshot.segment(i).counted_docs() != snapshot.segment(i).max_doc()) return true;
-  }
-  return false;
+  return !sort.doc() && !sort.shard_doc() && sort.field() != "_seq_no" && snapshot.hides_documents();
 }
 
 }  // namespace

@@ -23,10 +23,11 @@ std::vector<uint32_t> ranks_of(const std::vector<uint32_t>& order) {
 }  // namespace
 
 FieldBuffer::FieldBuffer(const FieldDef& field)
-    : options_{field.freqs, field.positions, field.is_feature(),
-               field.has_column() ? TermDictionaryWriter::Compression::kIfLarge
-                                  : TermDictionaryWriter::Compression::kNever,
-               field.type == v1::WILDCARD},
+    : type_(field.type),
+      options_{
+          field.freqs, field.positions, field.is_feature(),
+          field.has_column() ? TermDictionaryWriter::Compression::kIfLarge : TermDictionaryWriter::Compression::kNever,
+          field.type == v1::WILDCARD},
       has_terms_(field.has_terms()),
       has_column_(field.has_column()),
       has_norms_(field.norms),

@@ -30,6 +30,11 @@ class FieldBuffer {
  public:
   explicit FieldBuffer(const FieldDef& field);
 
+  // False for another definition of the same name, see Schema::repeated_names. Its values would be read as term
+  // numbers.
+  bool takes(const FieldDef& field) const noexcept {
+    return field.type == type_ && (!field.vector || (vector_type_ && field.vector->bytes() == vector_type_->bytes()));
+  }
   // Documents ascend, except for terms without frequencies.
   void add(uint32_t doc, const ParsedDocuments::Value& value, const ParsedDocuments& documents);
 
@@ -58,6 +63,7 @@ class FieldBuffer {
   void write_terms(std::string_view name, uint32_t max_doc, const std::vector<uint32_t>& order,
                    const std::vector<DocValue>& values, SectionWriter& out) const;
 
+  const v1::FieldType type_;
   const PostingsOptions options_;
   const bool has_terms_, has_column_, has_norms_, ignores_repeats_;
   const Column::Kind kind_;

@@ -51,6 +51,7 @@ class SegmentReader {
   virtual uint32_t live_doc_count() const = 0;
   // The documents that term statistics count: also deleted ones, but none that the user may not see.
   virtual uint32_t counted_docs() const { return max_doc(); }
+  bool hides_documents() const { return counted_docs() != max_doc(); }
   // Null if no document is deleted.
   virtual const BitSet* live_docs() const = 0;
   bool is_live(uint32_t doc) const {
@@ -104,6 +105,13 @@ class Snapshot {
   // The nested documents at a path of the whole shard, segment by segment; for the path "" the documents themselves.
   // Null if the path is not mapped as nested.
   virtual const Snapshot* nested(std::string_view path) const = 0;
+
+  bool hides_documents() const {
+    for (size_t i = 0; i < segment_count(); ++i) {
+      if (segment(i).hides_documents()) return true;
+    }
+    return false;
+  }
 };
 
 }  // namespace diagon

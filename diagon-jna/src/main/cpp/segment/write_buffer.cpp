@@ -53,8 +53,9 @@ void WriteBuffer::index(const ParsedDocuments& documents, size_t number) {
     if (std::exchange(last_fields, fields) != fields) {
       auto& owner = fields->by_name[value.field->name];
       if (owner == nullptr) owner = std::make_unique<FieldBuffer>(*value.field);
-      buffer = owner.get();
+      buffer = owner->takes(*value.field) ? owner.get() : nullptr;
     }
+    if (buffer == nullptr) continue;
     memory_ -= buffer->memory_bytes();
     buffer->add(doc, value, documents);
     memory_ += buffer->memory_bytes();

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/allocation_guard.h"
 #include "base/error.h"
 #include "base/feature_level.h"
 
@@ -51,9 +52,12 @@ std::unique_ptr<const PreparedTokens> prepare_tokens(const Schema& schema, const
     ParseOptions options = parse_options(batch, operation, nullptr);
     options.leave_unmapped = options.only_library_texts = true;
     try {
+      const AllocationGuard guard;
       v1::IndexMapping missing;
       parser.parse(schema, operation.id(), operation.source(), options, sink, missing);
     } catch (const Error&) {  // the write reports it
+    } catch (const std::bad_alloc&) {
+      return nullptr;  // the tokens may be half changed. Each text then gets a call of its own
     }
   }
   tokens->flush();

@@ -122,6 +122,7 @@ void Shard::check_open() const {
 
 void Shard::close() {
   is_closing_ = true;
+  refresh_rate_.stop();
   for (RunningMerge& merge : merges_) merge.rate.stop();  // fails a merge that is waiting to write
   const std::scoped_lock merging(merge_mutex_, small_merge_mutex_);
   const std::lock_guard committing(commit_mutex_), installing(install_mutex_), refreshing(refresh_mutex_),
@@ -205,7 +206,7 @@ void Shard::write_frozen() {
   std::shared_ptr<const SegmentCore> core;
   std::vector<uint32_t> old_to_new;
   if (frozen_->removed < documents.doc_count()) {
-    FileWriter file(path);
+    FileWriter file(path, &refresh_rate_);
     SectionWriter sections(file);
     try {
       const AllocationGuard guard(AllocationGuard::Work::kEssential);

@@ -218,6 +218,7 @@ class Shard {
   LoggedDefinition logged_;    // the last WriteResult.definition; guarded by write_mutex_
   LoggedDefinition replayed_;  // the last WriteOperation.definition; no other write runs beside a replay
 
+  RateLimiter refresh_rate_;  // has no limit, and only ends a long refresh when the shard closes
   std::atomic<bool> is_closing_{false}, has_remote_segments_{false};
   std::atomic<uint64_t> buffer_bytes_{0};
   std::atomic<uint64_t> commit_generation_{0};

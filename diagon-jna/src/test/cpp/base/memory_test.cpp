@@ -54,7 +54,7 @@ TEST_F(MemoryTest, ARequestFailsIfTheProcessExceedsTheLimit) {
   } catch (const Error& error) {
     EXPECT_EQ(error.code(), ErrorCode::kCircuitBreaking);
     EXPECT_STREQ(error.what(),
-                 "[parent] Data too large, data for [buckets] would be [1001b], which is larger than the limit of "
+                 "[parent] Data too large, data for [buckets] would be larger than the limit of "
                  "[1000b]");
   }
   merge.set(0);

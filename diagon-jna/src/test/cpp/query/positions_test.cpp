@@ -2,6 +2,7 @@
 #include <random>
 #include <set>
 
+#include "base/cancellation.h"
 #include "base/depth_guard.h"
 #include "query/scorers/phrase_matcher.h"
 #include "search/search_fixture.h"
@@ -223,10 +224,16 @@ TEST_F(PositionQueriesTest, AnEventLoopTakesNoDeepQuery) {
   v1::Query* inner = &query;
   for (int i = 0; i < DepthGuard::kMaxDepthOfEventLoop; ++i) inner = inner->mutable_bool_()->add_should();
   inner->mutable_match_all();
-  DepthGuard::set_event_loop(true);
-  EXPECT_THROW(scores(query), WorkerThreadRequired);
-  DepthGuard::set_event_loop(false);
   EXPECT_EQ(scores(query).size(), documents_.size());
+  const EventLoop loop(INT64_MAX / 2);
+  EXPECT_THROW(scores(query), WorkerThreadRequired);
+}
+
+TEST_F(PositionQueriesTest, AnOverdueEventLoopTakesNoQuery) {
+  v1::Query query;
+  query.mutable_match_all();
+  const EventLoop loop(0);
+  EXPECT_THROW(scores(query), Cancelled);
 }
 
 }  // namespace

@@ -17,7 +17,7 @@
 #define DIAGON_API __attribute__((visibility("default")))
 #define DIAGON_OK 0
 /* Changes whenever the signature or the meaning of a function changes. */
-#define DIAGON_ABI_VERSION 21
+#define DIAGON_ABI_VERSION 22
 
 #ifdef __cplusplus
 extern "C" {
@@ -164,8 +164,8 @@ DIAGON_API int32_t diagon_shard_release_files(diagon_shard shard, const uint8_t*
 /* Makes one remote segment local. */
 DIAGON_API int32_t diagon_shard_download_file(diagon_shard shard, int32_t* changed) DIAGON_NOEXCEPT;
 
-/* While it is enabled, a call of this thread that needs a page from the disk fails with WORKER_THREAD_REQUIRED. */
-DIAGON_API void diagon_set_no_disk_wait(int32_t enabled) DIAGON_NOEXCEPT;
+/* While it is enabled, a read of this thread that needs the disk or is not short fails with WORKER_THREAD_REQUIRED. */
+DIAGON_API void diagon_set_event_loop(int32_t enabled) DIAGON_NOEXCEPT;
 
 /* Answers a TextRequest: calls diagon_text_return with `response`, and returns DIAGON_OK. */
 typedef int32_t (*diagon_text_library)(const uint8_t* request, int64_t request_length, void* response);

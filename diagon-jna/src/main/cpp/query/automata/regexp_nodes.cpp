@@ -5,7 +5,6 @@
 #include "base/cancellation.h"
 #include "base/error.h"
 #include "base/utf8.h"
-#include "store/pages.h"
 
 namespace diagon {
 
@@ -13,8 +12,6 @@ namespace {
 
 // Creating a node takes about as long as visiting this many.
 constexpr uint64_t kWorkPerNewNode = 32;
-// Some milliseconds.
-constexpr uint64_t kMaxWorkOfEventLoop = 50'000;
 // The memory of a node and of its entry in known_.
 constexpr uint64_t kNodeBytes = 128;
 // Memory is reserved for this many nodes at a time.
@@ -30,7 +27,7 @@ RegexpNodes::RegexpNodes(MemoryBudget* memory) : memory_(memory) {
 void RegexpNodes::work(uint64_t steps) {
   work_ += steps;
   if (work_ > max_work_) give_up();
-  if (work_ > kMaxWorkOfEventLoop && NoDiskWait::is_active()) throw WorkerThreadRequired();
+  if (work_ / 4096 != (work_ - steps) / 4096) CancellationScope::check();
 }
 
 void RegexpNodes::give_up() const {

@@ -60,7 +60,7 @@ MatchingTerms::MatchingTerms(TermPattern& pattern, const InvertedField& field, c
   stored_ = &field.stored();
   trigrams_ = stored_->trigrams();
   if (stored_ != &field) restricted_ = &field;
-  candidates_ = pattern.find_candidates(field, left_);
+  if (restricted_ == nullptr) candidates_ = pattern.find_candidates(field, left_);
   if (candidates_) std::ranges::reverse(*candidates_);
 }
 
@@ -108,7 +108,8 @@ bool MatchingTerms::move() {
 bool MatchingTerms::skip_by_substrings() {
   // A pattern that seeks well ends within the first steps.
   constexpr uint32_t kFirstSteps = 64, kMaxScan = 1024;
-  if (steps_ <= kFirstSteps) return true;
+  // Hidden terms are steps too, and must not decide which visible ones a pattern tests.
+  if (steps_ <= kFirstSteps || restricted_ != nullptr) return true;
   const uint32_t from = ordinal();
   // The pattern may be able to seek again. So the scan is at most as long as the run without a long seek.
   uint32_t scan = std::min(from - run_begin_, kMaxScan);

@@ -215,10 +215,7 @@ WeightPtr compile_function_score(Compiler& compiler, const v1::FunctionScoreQuer
   // Only now, so that invalid functions fail in every context.
   if (!scores || inner->matches_nothing()) return inner;
   // The bound comes from all values of a column. Errors show which documents it skips, so none may be hidden.
-  bool may_skip = inner->can_prune();
-  for (size_t i = 0; i < compiler.snapshot().segment_count(); ++i)
-    may_skip = may_skip && compiler.snapshot().segment(i).counted_docs() == compiler.snapshot().segment(i).max_doc();
-  if (may_skip) functions.find_max_factor();
+  if (inner->can_prune() && !compiler.snapshot().hides_documents()) functions.find_max_factor();
   return std::make_unique<FunctionScoreWeight>(compiler.snapshot(), std::move(inner), std::move(functions));
 }
 

@@ -94,8 +94,9 @@ class PatternWeight final : public Weight {
       const Column* column = field_.has_column() ? reader.column(field_.name) : nullptr;
       if (column != nullptr && column->kind != Column::Kind::kOrdinal) column = nullptr;
       if (field_.has_terms() ? inverted == nullptr : column == nullptr) return nullptr;
-      if (inverted == nullptr && reader.counted_docs() != reader.max_doc() && !pattern_->matches_whole_range())
+      if (inverted == nullptr && reader.hides_documents() && !pattern_->matches_whole_range())
         return visible_values_scorer(reader, column, pattern_);
+      if (inverted != nullptr && reader.hides_documents()) column = nullptr;  // hidden terms must not choose the way
       matches = std::make_unique<PatternMatches>(*pattern_, inverted, column, reader, context_);
     }
     return matches->scorer();

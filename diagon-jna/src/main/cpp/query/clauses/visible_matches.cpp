@@ -1,5 +1,6 @@
 // Keeps hidden documents away from the plan of a restricted user's query.
 
+#include <algorithm>
 #include <array>
 #include <memory>
 #include <vector>
@@ -8,12 +9,9 @@
 #include "query/scorers/batch.h"
 #include "query/scorers/conjunction.h"
 #include "query/scorers/doc_set.h"
-#include "store/pages.h"
 
 namespace diagon {
 namespace {
-
-bool hides_documents(const SegmentReader& reader) { return reader.counted_docs() != reader.max_doc(); }
 
 // The visible matches of a clause with their scores. Its estimates come from these matches, and not from the clause.
 class VisibleScoresScorer final : public Scorer {
@@ -65,7 +63,7 @@ class VisibleMatchesWeight final : public Weight {
       const SegmentReader& reader = snapshot_.segment(segment);
       auto all = all_->scorer(segment);
       // A second phase gets only live documents.
-      if (all == nullptr || !hides_documents(reader) || all->runs_scripts()) return all;
+      if (all == nullptr || !reader.hides_documents() || all->runs_scripts()) return all;
       listed_[segment] = list(*all, reader);
     }
     if (!scores_ || listed_[segment]->size() == 0) return doc_set_scorer(listed_[segment]);
@@ -84,7 +82,6 @@ class VisibleMatchesWeight final : public Weight {
   // It goes on after a timeout, because a must_not clause that stops early would let too many documents match.
   // Its buffer must not be in each frame of the recursion.
   [[gnu::noinline]] std::shared_ptr<const DocSet> list(Scorer& all, const SegmentReader& reader) const {
-    if (NoDiskWait::is_active()) throw WorkerThreadRequired();
     auto matches = std::make_shared<DocSet>(reader.max_doc());
     std::array<uint32_t, kBatch> docs;
     for (uint32_t from = 0; from < reader.max_doc();) {
@@ -94,7 +91,9 @@ class VisibleMatchesWeight final : public Weight {
       matches->add({docs.data(), keep_if(docs.data(), nullptr, count, is_live)});
     }
     matches->finish();
-    memory_.reserve(matches->bytes(), "visible matches");
+    // The capacity of the set depends on its batches, and so on hidden documents.
+    memory_.reserve(std::min<uint64_t>(matches->size() * 2 * sizeof(uint32_t), reader.max_doc() / 8),
+                    "visible matches");
     return matches;
   }
 
@@ -110,13 +109,9 @@ class VisibleMatchesWeight final : public Weight {
 
 // The matches keep their scores if the compiler needs scores.
 WeightPtr visible_matches_weight(const Compiler& compiler, WeightPtr filter) {
-  if (filter->matches_nothing()) return filter;
+  if (filter->matches_nothing() || !compiler.snapshot().hides_documents()) return filter;
   const bool scores = compiler.scores() || compiler.context().explains;  // explanations show those of filters too
-  for (size_t i = 0; i < compiler.snapshot().segment_count(); ++i) {
-    if (hides_documents(compiler.snapshot().segment(i)))
-      return std::make_unique<VisibleMatchesWeight>(compiler.context(), std::move(filter), scores);
-  }
-  return filter;
+  return std::make_unique<VisibleMatchesWeight>(compiler.context(), std::move(filter), scores);
 }
 
 }  // namespace diagon

@@ -104,6 +104,8 @@ StepBounds Program::open_field(v1::Step& spec) const {
     all.min = std::min(all.min, normalized(*column, column->min));
     all.max = std::max(all.max, normalized(*column, column->max));
   }
+  // The bounds choose arrays, so the memory of a request would tell hidden values.
+  if (kind != Column::Kind::kOrdinal && snapshot_.hides_documents()) return {};
   return all.min > all.max ? StepBounds{0, 0, true} : all;
 }
 

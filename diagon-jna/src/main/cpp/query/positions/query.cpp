@@ -137,7 +137,7 @@ std::unique_ptr<Scorer> PositionsQuery::scorer(const QueryContext& context, size
   if (auto near = near_terms_scorer(sources_, root.source, positions, context.snapshot.segment(segment).max_doc()))
     approximation = std::move(near);
   const SegmentReader& reader = context.snapshot.segment(segment);
-  if (reader.counted_docs() != reader.max_doc() && reader.live_docs() != nullptr)
+  if (reader.hides_documents() && reader.live_docs() != nullptr)
     approximation = std::make_unique<VisibleCandidates>(std::move(approximation), *reader.live_docs());
   return std::make_unique<PositionsScorer>(sources_, root.source, std::move(positions), std::move(approximation),
                                            score);

@@ -32,7 +32,7 @@ class PatternMatches::LazyScorer final : public Scorer {
     return {.setup = terms.left().size() * (terms.has_index() ? kPassIndexedTermWork : kPassTermWork) +
                      matches_.union_work(matches_.found_),
             .list = static_cast<double>(matches_.average_docs(matches_.found_)) * kPostingWork,
-            .test = matches_.can_test_ ? kTermSeekWork : 1e9};
+            .test = matches_.column_ != nullptr ? kTermSeekWork : 1e9};
   }
   uint32_t next_batch(uint32_t& from, uint32_t limit, uint32_t* docs, double* scores) override {
     if (has_list()) return list_->next_batch(from, limit, docs, scores);
@@ -45,7 +45,8 @@ class PatternMatches::LazyScorer final : public Scorer {
   void add_scores(uint32_t from, uint32_t to, uint64_t* words, double*) override { into_bit_set(from, to, words); }
   uint32_t apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) override {
     if (occur == Occur::kShould || count == 0) return count;
-    if (!is_listed_ && matches_.can_test_ && chooser_.should_test(work(), docs, count, kBatch, matches_.max_doc_)) {
+    if (!is_listed_ && matches_.column_ != nullptr &&
+        chooser_.should_test(work(), docs, count, kBatch, matches_.max_doc_)) {
       std::vector<uint32_t> kept(docs, docs + count);
       return apply_matches(occur, docs, scores, count, kept.data(), nullptr, matches_.keep_matches(kept.data(), count));
     }
@@ -72,8 +73,6 @@ PatternMatches::PatternMatches(TermPattern& pattern, const InvertedField* invert
       column_(column),
       memory_(*context.memory),
       max_doc_(reader.max_doc()),
-      // Candidates include hidden documents, whose terms a pattern must not see.
-      can_test_(column != nullptr && reader.counted_docs() == max_doc_),
       terms_(inverted != nullptr ? MatchingTerms(pattern, *inverted, *context.deadline)
                                  : MatchingTerms(pattern, column->terms, *context.deadline)),
       range_(terms_.left()),

@@ -41,7 +41,6 @@ class PatternMatches {
   const Column* column_;
   MemoryBudget& memory_;
   const uint32_t max_doc_;
-  const bool can_test_;
   MatchingTerms terms_;
   const OrdinalRange range_;
   DocSet ordinals_;     // of the matches so far

@@ -7,6 +7,7 @@
 
 #include "analysis/analyzer.h"
 #include "analysis/text_boundaries.h"
+#include "base/cancellation.h"
 #include "base/error.h"
 #include "base/utf8.h"
 #include "search/highlight/passage_bounds.h"
@@ -159,6 +160,7 @@ class FragmentEnds {
 
   uint32_t start(uint32_t offset) const {
     if (offset == 0) return 0;
+    CancellationScope::check();
     if (next_ != nullptr) return Boundaries(text_.substr(0, lengths_.byte_at(offset)), lengths_, next_).before(offset);
     uint32_t at = offset;
     for (uint32_t scanned = 0; at > 0 && scanned < options_.boundary_max_scan; ++scanned, --at) {
@@ -182,6 +184,7 @@ class FragmentEnds {
 
  private:
   bool is_boundary(uint32_t offset) const {
+    CancellationScope::check();
     char32_t c;
     decode_utf8(text_, lengths_.byte_at(offset), c);
     return options_.boundary_chars.find(c) != std::u32string::npos;

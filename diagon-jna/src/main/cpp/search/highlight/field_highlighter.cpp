@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <numeric>
 
+#include "base/cancellation.h"
 #include "base/error.h"
 #include "base/utf8.h"
 #include "query/children.h"
@@ -208,6 +209,7 @@ FieldHighlighter::FieldHighlighter(const QueryContext& context, const v1::FetchS
 
 void FieldHighlighter::add_field(const QueryContext& context, const v1::Highlight::Field& asked, const v1::Query* query,
                                  bool html_encoder) {
+  CancellationScope::check();
   const Schema& schema = context.schema();
   std::vector<std::pair<std::string, const FieldDef*>> fields;
   if (asked.field().find('*') != std::string::npos) {
@@ -288,6 +290,7 @@ void FieldHighlighter::add(const StoredDocument& document, v1::FetchedDocument& 
     }
   }
   for (size_t i = 0; i < fields_.size(); ++i) {
+    CancellationScope::check();
     HighlightField& highlight_field = fields_[i];
     for (HighlightSource& source : highlight_field.sources) source.offsets = {source.offsets.field, segment, doc};
     std::vector<std::string>& values = all_values[i];

@@ -6,6 +6,7 @@
 #include <utility>
 
 #include "analysis/ascii_scan.h"
+#include "base/cancellation.h"
 #include "base/utf8.h"
 
 namespace diagon {
@@ -136,7 +137,8 @@ std::string blank_other_words(std::string_view text, const NativeChain& chain,
 
 }  // namespace
 
-bool TermMatches::at(uint32_t position) const noexcept {
+bool TermMatches::at(uint32_t position) const {
+  if (!anywhere) CancellationScope::check();
   return anywhere || std::any_of(spans.begin(), spans.end(), [&](const PositionSpan& span) {
            return position >= span.first && position <= span.last;
          });

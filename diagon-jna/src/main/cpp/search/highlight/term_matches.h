@@ -25,7 +25,7 @@ struct TermMatches {
   std::vector<PositionSpan> spans;
   std::vector<uint32_t> expansions;  // those in HighlightTerms that contain the term
 
-  bool at(uint32_t position) const noexcept;
+  bool at(uint32_t position) const;
 };
 
 // Which words of a phrase or a span query match inside its spans: all, or those that the spans consist of. The gap of a

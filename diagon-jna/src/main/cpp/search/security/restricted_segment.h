@@ -16,7 +16,7 @@ namespace diagon {
 // keep their numbers. Hidden fields do not exist. Thread-safe.
 class RestrictedSegment final : public SegmentReader {
  public:
-  // visible: the documents that match the restriction, deleted or not. schema: without the hidden fields. rules: null
+  // visible: the documents that statistics count, deleted or not. schema: without the hidden fields. rules: null
   // if there are none.
   RestrictedSegment(const SegmentReader& all, BitSet visible, const Schema& schema, const FieldRules* rules);
 

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <deque>
 
+#include "base/event_loop.h"
 #include "mapping/schema.h"
 #include "query/compiler.h"
 #include "search/security/restricted_segment.h"
@@ -32,10 +33,12 @@ class RestrictedSnapshot final : public Snapshot {
     auto weight = restriction.has_documents() ? compile(restriction.documents(), context, false) : nullptr;
     for (size_t i = 0; i < all.segment_count(); ++i) {
       BitSet visible = weight ? matching_docs(*weight, all.segment(i), i) : BitSet(all.segment(i).max_doc(), true);
-      if (filter != nullptr) {
-        const BitSet matches = matching_docs(*filter, all.segment(i), i);
-        for (size_t w = 0; w < visible.word_count(); ++w) visible.words()[w] &= matches.words()[w];
-      }
+      auto keep = [&](const BitSet& docs) {
+        for (size_t w = 0; w < visible.word_count(); ++w) visible.words()[w] &= docs.words()[w];
+      };
+      // Some queries skip deleted documents, so a must_not around them would show the old versions of hidden ones.
+      if (const BitSet* live = all.segment(i).live_docs(); weight && live != nullptr) keep(*live);
+      if (filter != nullptr) keep(matching_docs(*filter, all.segment(i), i));
       add_segment(std::move(visible));
     }
     for (const auto& [path, definition] : schema().nested()) {  // outer paths come first
@@ -138,6 +141,7 @@ std::optional<StoredDocument> find_document(const Snapshot& view, const v1::GetR
 
 std::shared_ptr<const Snapshot> build_view(const Snapshot& shard, const std::string& restriction,
                                            const Weight* filter) {
+  EventLoop::leave();
   v1::ReadRestriction parsed;
   if (!parsed.ParseFromString(restriction)) throw Error(ErrorCode::kIllegalArgument, "read restriction is malformed");
   auto view = restrict_snapshot(shard, "");
@@ -181,7 +185,6 @@ std::shared_ptr<const Snapshot> restrict_snapshot(const Snapshot& shard, const s
 
 std::shared_ptr<const Snapshot> restrict_to_aliases(const Snapshot& shard, const v1::ShardSearchRequest& request) {
   auto build = [&] {
-    if (NoDiskWait::is_active()) throw WorkerThreadRequired();  // building the view may take long
     const auto permitted = restrict_snapshot(shard, request.restriction());
     MemoryBudget memory(request.memory_limit_bytes());
     const Deadline never;  // as for the query of the restriction
@@ -194,7 +197,7 @@ std::shared_ptr<const Snapshot> restrict_to_aliases(const Snapshot& shard, const
 }
 
 v1::GetResponse get_restricted(Shard& shard, const v1::GetRequest& request) {
-  if (NoDiskWait::is_active()) throw WorkerThreadRequired();  // building the view may take long
+  EventLoop::leave();  // the rules apply to documents of any size
   const auto snapshot = shard.snapshot();
   const auto view = restrict_snapshot(*snapshot, request.restriction());
   return answer_gets(request, [&](const auto& wanted, auto& answer) {

@@ -9,7 +9,7 @@ import com.sun.jna.NativeLibrary;
  */
 final class DiagonLibrary {
     /** {@code DIAGON_ABI_VERSION} of the header that this class was written for. */
-    private static final int ABI_VERSION = 21;
+    private static final int ABI_VERSION = 22;
 
     static {
         Native.register(DiagonLibrary.class, NativeLibrary.getInstance("diagon"));
@@ -54,7 +54,7 @@ final class DiagonLibrary {
 
     static native int diagon_shard_download_file(long shard, long changed);
 
-    static native void diagon_set_no_disk_wait(int enabled);
+    static native void diagon_set_event_loop(int enabled);
 
     static native int diagon_compress(long bytes, long length, long out);
 

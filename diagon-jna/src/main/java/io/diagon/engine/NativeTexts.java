@@ -34,7 +34,7 @@ public final class NativeTexts {
 
     /**
      * Calls the engine from a thread that must not wait. The calls fail with {@code WORKER_THREAD_REQUIRED} instead of
-     * waiting for the worker or the disk.
+     * waiting for the worker or the disk, after about 10 ms, and for large inputs.
      */
     public static <T> T onEventLoop(Supplier<T> calls) {
         return TextCaller.withoutWaiting(calls);
@@ -44,16 +44,16 @@ public final class NativeTexts {
         return !TextCaller.mayWait();
     }
 
-    /** Makes a call of the engine, which does not wait for the disk within {@link #onEventLoop}. */
+    /** Makes a call of the engine, which knows whether it is within {@link #onEventLoop}. */
     static int readingPages(IntSupplier call) {
         if (TextCaller.mayWait()) {
             return call.getAsInt();
         }
-        DiagonLibrary.diagon_set_no_disk_wait(1);
+        DiagonLibrary.diagon_set_event_loop(1);
         try {
             return call.getAsInt();
         } finally {
-            DiagonLibrary.diagon_set_no_disk_wait(0);
+            DiagonLibrary.diagon_set_event_loop(0);
         }
     }
 

@@ -10,6 +10,7 @@ import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.settings.IndexSettings;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -74,8 +75,15 @@ public final class MappingRules {
 
     /** @param settings the flat index settings */
     static void check(IndexMapping mapping, Map<String, String> settings) {
-        MappingRules rules = checkStored(mapping, settings);
-        rules.fields.forEach(rules::checkHiddenPaths);
+        checkStored(mapping, settings);
+        Set<String> paths = new HashSet<>();
+        checkPathsOfEngine(mapping.getPropertiesList(), "", paths);
+        for (String path : paths) {
+            if (path.endsWith(".")
+                    && paths.contains(path.substring(0, Math.max(0, path.lastIndexOf('.', path.length() - 2))))) {
+                throw definedTwice(path);
+            }
+        }
     }
 
     /** Bounds the levels and the full names, also of deeper multi-fields. Precedes all code that builds such names. */
@@ -96,7 +104,7 @@ public final class MappingRules {
                 throw invalid("Limit of mapping depth with multi-fields [" + MAX_LEVELS + "] has been exceeded");
             }
             long length = prefix + field.getName().length();
-            characters += length
+            characters += length * (1 + field.getRelationsCount())
                     + fullNames(field.getPropertiesList(), length + 1, level + 1)
                     + fullNames(field.getFieldsList(), length + 1, level + 1);
         }
@@ -107,7 +115,7 @@ public final class MappingRules {
         return invalid("Limit of total length of field names [" + MAX_NAME_CHARACTERS + "] has been exceeded");
     }
 
-    private static MappingRules checkStored(IndexMapping mapping, Map<String, String> settings) {
+    private static void checkStored(IndexMapping mapping, Map<String, String> settings) {
         checkExtent(mapping);
         MappingRules rules = new MappingRules(settings);
         for (FieldMapping field : mapping.getPropertiesList()) {
@@ -133,7 +141,6 @@ public final class MappingRules {
             throw invalid("Limit of nested fields [" + IndexSettings.NESTED_FIELDS_LIMIT.in(settings)
                     + "] has been exceeded");
         }
-        return rules;
     }
 
     private void addAll(List<FieldMapping> siblings, String prefix, int depth, boolean isFlat) {
@@ -200,21 +207,21 @@ public final class MappingRules {
      * The engine has more fields than {@link #fields}: deeper multi-fields, {@code NAME._index_prefix}, and some of the
      * form {@code NAME.SUFFIX.}. Version 1.0 has accepted their paths twice, so a restore skips this check.
      */
-    private void checkHiddenPaths(String path, FieldMapping field) {
-        for (FieldMapping multiField : field.getFieldsList()) {
-            String inner = path + "." + multiField.getName();
-            RequestScope.current().spend(inner.length());
-            if (!fields.getOrDefault(inner, multiField).equals(multiField)) {
-                throw definedTwice(inner);
+    private static void checkPathsOfEngine(List<FieldMapping> siblings, String prefix, Set<String> paths) {
+        for (FieldMapping field : siblings) {
+            String path = prefix + field.getName();
+            List<String> suffixes = new ArrayList<>(List.of(""));
+            field.getRelationsList().forEach(relation -> suffixes.add('#' + relation.getParent()));
+            if (field.getType() == FieldType.SEARCH_AS_YOU_TYPE) {
+                suffixes.add("._index_prefix");
             }
-            checkHiddenPaths(inner, multiField);
-        }
-        if (field.getType() == FieldType.SEARCH_AS_YOU_TYPE && fields.containsKey(path + "._index_prefix")) {
-            throw definedTwice(path + "._index_prefix");
-        }
-        if (path.endsWith(".")
-                && fields.containsKey(path.substring(0, Math.max(0, path.lastIndexOf('.', path.length() - 2))))) {
-            throw definedTwice(path);
+            for (String suffix : suffixes) {
+                if (!paths.add(path + suffix)) {
+                    throw definedTwice(path + suffix);
+                }
+            }
+            checkPathsOfEngine(field.getPropertiesList(), path + ".", paths);
+            checkPathsOfEngine(field.getFieldsList(), path + ".", paths);
         }
     }
 

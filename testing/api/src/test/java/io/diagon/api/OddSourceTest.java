@@ -83,11 +83,35 @@ class OddSourceTest extends SharedClusterTest {
     @CsvSource(delimiter = '|', textBlock = """
             a.b.c           | "keyword", "fields": {"b": {"type": "keyword", "fields": {"c": {"type": "keyword"}}}}
             a._index_prefix | "search_as_you_type"
+            a.b.j#p         | "keyword", "fields": {"b": {"type": "keyword", \
+            "fields": {"j": {"type": "join", "relations": {"p": "c"}}}}}
             a#x             | "join", "relations": {"x.millis.": "c"}
             """)
     void aNewFieldThatTakesThePathOfAnother(String path, String type) {
         String mapping = "{\"disable_objects\": true, \"properties\": {\"%s\": {\"type\": %s}}}";
         create(mapping.formatted(path, "\"date_nanos\""));
         assertBadRequest("PUT", "/odd/_mapping", mapping.formatted("a", type), "more than once");
+    }
+
+    @Test
+    void percolatedDocumentsGiveANameNoSecondType() {
+        rest.put("/two-types", """
+            {"mappings": {"disable_objects": true, "properties": {"q": {"type": "percolator"}},
+              "dynamic_templates": [{"t": {"match": "z", "mapping": {"type": "keyword"}}}]}}""");
+
+        assertBadRequest("POST", "/two-types/_search", """
+            {"query": {"percolate": {"field": "q",
+              "documents": [{"a.keyword": 1125899906842624}, {"a": "x"}]}}}""", "a.keyword");
+    }
+
+    @Test
+    void aBucketOfVariableWidthHasEachHitOnce() {
+        rest.put("/widths/_doc/1?refresh", "{\"n\": [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16]}");
+
+        assertThat(rest.search("widths", """
+            {"rescore": {"query": {"rescore_query": {"range": {"n": {"gt": 3}}}}},
+             "aggs": {"w": {"variable_width_histogram": {"field": "n", "buckets": 3, "shard_size": 4},
+               "aggs": {"h": {"top_hits": {}}}}}}""").at("/aggregations/w/buckets"))
+                .anySatisfy(bucket -> assertThat(bucket.at("/h/hits/hits")).hasSize(1));
     }
 }

@@ -52,10 +52,6 @@ import org.jspecify.annotations.Nullable;
 public final class QueryPhase {
     private static final ByteString TIMED_OUT =
             ShardSearchResponse.newBuilder().setTimedOut(true).build().toByteString();
-    /** A search that takes this long on the calling thread is stopped and starts again in the pool. */
-    private static final long CALLER_MILLIS = 10;
-    /** A larger request never runs there, because the engine cannot stop in the middle of a clause. */
-    private static final int CALLER_BYTES = 64 << 10;
 
     /**
      * A request has at most this many tasks. More would spread its work better, but one request over many indices would
@@ -289,9 +285,6 @@ public final class QueryPhase {
             if (shared.request.getShape() == 0 || shared.timeFilter != null) { // time ranges may need the disk
                 return false;
             }
-            if (shared.request.getShardSearchRequest().size() > CALLER_BYTES) {
-                return false;
-            }
             try {
                 Attempt<ShardResult> found = search(count);
                 if (found instanceof Attempt.Again) {
@@ -393,11 +386,7 @@ public final class QueryPhase {
                     shared.memory.add(cached.size(), "<query_results>"); // its copy in the network buffers
                     return new Attempt.Done<>(answer.setResponse(cached).build());
                 }
-                long limitMillis = shared.limitMillis(started);
-                if (onCaller > 0) {
-                    limitMillis = limitMillis == 0 ? CALLER_MILLIS : Math.min(limitMillis, CALLER_MILLIS);
-                }
-                long limit = limitMillis;
+                long limit = shared.limitMillis(started);
                 Supplier<ByteString> call =
                         () -> shared.memory.read("<query_results>", ByteString::size, () -> searchEngine(lease, limit));
                 Attempt<ByteString> attempt = onCaller > 0 ? shortTasks.tryOnEventLoop(kind, call) : Attempt.of(call);
@@ -407,9 +396,6 @@ public final class QueryPhase {
                 ByteString response = attempt.get();
                 long took = System.nanoTime() - started;
                 shortTasks.record(kind, took);
-                if (onCaller > 0 && took >= TimeUnit.MILLISECONDS.toNanos(CALLER_MILLIS)) {
-                    return IN_POOL; // the engine may have stopped before it had all hits
-                }
                 if (shared.cached && !hasScripts) { // scripts may read the clock, and stored ones may change
                     cache.put(shard, lease.generation(), request, response);
                 } else {

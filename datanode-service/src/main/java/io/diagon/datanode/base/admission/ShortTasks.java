@@ -53,7 +53,7 @@ public final class ShortTasks {
     }
 
     /**
-     * Runs a task on the calling event loop. If it needs Lucene or the disk, the next ones of its kind go to a pool.
+     * Runs a task on the calling event loop. If the engine refuses it there, the next ones of its kind go to a pool.
      */
     public <T> Attempt<T> tryOnEventLoop(long kind, Supplier<T> task) {
         Attempt<T> attempt = Attempt.of(() -> NativeTexts.onEventLoop(task));

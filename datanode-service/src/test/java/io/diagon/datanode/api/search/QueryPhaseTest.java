@@ -168,16 +168,12 @@ class QueryPhaseTest {
     }
 
     @Test
-    void aLongSearchOnTheCallingThreadStartsAgainInThePool() throws Exception {
+    void aSearchThatTheEngineRefusesOnTheCallingThreadStartsAgainInThePool() {
         NodeQueryRequest.Builder request = request(10, 1).setShape(7);
         recordAsShort(request, query(request).getReaderGeneration());
-        CountDownLatch entered = engine.block();
-        CompletableFuture<ShardResult> result = CompletableFuture.supplyAsync(() -> query(request));
-        entered.await();
-        Thread.sleep(20); // longer than a search may take on the calling thread
-        engine.release();
+        engine.refuseEventLoops();
 
-        assertThat(result.get().hasResponse()).isTrue();
+        assertThat(query(request).hasResponse()).isTrue();
         assertThat(engine.searches()).isEqualTo(3);
     }
 

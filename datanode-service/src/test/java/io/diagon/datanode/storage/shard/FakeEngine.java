@@ -1,11 +1,13 @@
 package io.diagon.datanode.storage.shard;
 
 import com.google.protobuf.ByteString;
+import io.diagon.analysis.TextCaller;
 import io.diagon.engine.Cancellation;
 import io.diagon.engine.EngineSearcher;
 import io.diagon.engine.EngineView;
 import io.diagon.engine.ShardEngine;
 import io.diagon.engine.ViewTransfer;
+import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.mapping.IndexMapping;
@@ -38,6 +40,7 @@ public final class FakeEngine implements ShardEngine {
     private final AtomicInteger openSearchers = new AtomicInteger();
     private final AtomicReference<@Nullable SearchException> nextRefreshFailure = new AtomicReference<>();
     private volatile CountDownLatch entered = new CountDownLatch(0);
+    private volatile boolean refusesEventLoops;
     private volatile CountDownLatch gate = new CountDownLatch(0);
 
     /** Blocks searches from now on. The latch opens when a search has begun. */
@@ -45,6 +48,10 @@ public final class FakeEngine implements ShardEngine {
         entered = new CountDownLatch(1);
         gate = new CountDownLatch(1);
         return entered;
+    }
+
+    public void refuseEventLoops() {
+        refusesEventLoops = true;
     }
 
     public void release() {
@@ -175,6 +182,9 @@ public final class FakeEngine implements ShardEngine {
         @Override
         public ByteString search(ByteString request, int ordinal, long timeoutMillis, Cancellation cancellation) {
             searches.incrementAndGet();
+            if (refusesEventLoops && !TextCaller.mayWait()) {
+                throw new SearchException(ErrorCode.WORKER_THREAD_REQUIRED, "");
+            }
             entered.countDown();
             try {
                 gate.await();

@@ -1,7 +1,10 @@
 package io.diagon.cluster.tests;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import com.google.common.io.Closer;
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
@@ -9,6 +12,7 @@ import io.diagon.testing.RestClient.Response;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -16,12 +20,14 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.AfterAll;
@@ -163,6 +169,45 @@ class PlantedFaultsTest {
             // The node has answered and closed the connection before the end of the body.
         }
         cluster.http(node).get("/actuator/health/liveness");
+    }
+
+    /** Each connection sends a byte from time to time, so none of them times out. */
+    @ParameterizedTest
+    @ValueSource(strings = {"master-0", "data-node-0"})
+    void inSlowConnectionsToThePortOfProbes(String node) throws IOException {
+        URI address = URI.create(cluster.http(node).base());
+        try (Closer closer = Closer.create()) {
+            List<Socket> slow = new ArrayList<>();
+            while (slow.size() < 300) {
+                slow.add(closer.register(new Socket(address.getHost(), address.getPort())));
+            }
+            Socket probe = closer.register(new Socket(address.getHost(), address.getPort()));
+            probe.getOutputStream()
+                    .write("GET /actuator/health/liveness HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+            Poll.until("the probe is answered", () -> {
+                slow.removeIf(
+                        socket -> catchThrowable(() -> socket.getOutputStream().write('G')) != null);
+                return assertDoesNotThrow(() -> probe.getInputStream().available()) > 0;
+            });
+        }
+    }
+
+    /** Both documents repeat a long name: in the fields of a template, and at each level of an object. */
+    @Test
+    void inTheNamesOfADocument() {
+        String fields = IntStream.range(0, 4000)
+                .mapToObj("\"p%d\": {\"type\": \"object\"}"::formatted)
+                .collect(Collectors.joining(","));
+        sender.put("/" + name, """
+    {"mappings": {"properties": {"t": {"type": "text", "analyzer": "german"}, "f": {"type": "flat_object"}},
+      "dynamic_templates": [{"t": {"match": "€*",
+        "mapping": {"type": "object", "properties": {%s}}}}]}}""".formatted(fields));
+        for (String document : List.of(
+                "{\"€" + "k".repeat(49_000) + "\": {}}",
+                "{\"f\": {\"" + "k".repeat(5_000_000) + "\": " + "{\"a\": ".repeat(480) + "null" + "}".repeat(482))) {
+            assertThat(sender.send("PUT", "/" + name + "/_doc/1", document).status())
+                    .isIn(400, 429);
+        }
     }
 
     /** The sandbox sees none of these. */

@@ -1,0 +1,46 @@
+#pragma once
+
+#include <time.h>
+
+#include <cstddef>
+#include <cstdint>
+
+#include "base/error.h"
+
+namespace diagon {
+
+// The limits of a call on an event loop of the host, which serves many users. The host chooses such calls by the times
+// of earlier ones, and the next one may be costly. So each check for a cancellation also checks the time, and small
+// inputs bound the work between two checks. The host repeats a refused call in a pool.
+class EventLoop {
+ public:
+  static constexpr int64_t kMaxNanos = 10'000'000;
+  static constexpr size_t kMaxInputBytes = 32 << 10;
+
+  explicit EventLoop(int64_t max_nanos = kMaxNanos) noexcept { end_nanos_ = coarse_nanos() + max_nanos; }
+  ~EventLoop() { end_nanos_ = 0; }
+  EventLoop(const EventLoop&) = delete;
+
+  static bool is_current() noexcept { return end_nanos_ != 0; }
+  static bool is_overdue() noexcept { return is_current() && coarse_nanos() >= end_nanos_; }
+
+  // Precedes work that is known to be long. Throws WorkerThreadRequired on an event loop.
+  static void leave() {
+    if (is_current()) throw WorkerThreadRequired();
+  }
+  // The same for work on a request or a document of this size.
+  static void leave_if_large(size_t bytes) {
+    if (bytes > kMaxInputBytes) leave();
+  }
+
+ private:
+  static int64_t coarse_nanos() noexcept {
+    timespec now{};
+    ::clock_gettime(CLOCK_MONOTONIC_COARSE, &now);
+    return now.tv_sec * 1'000'000'000 + now.tv_nsec;
+  }
+
+  static inline thread_local int64_t end_nanos_ = 0;
+};
+
+}  // namespace diagon

@@ -1,0 +1,75 @@
+package io.diagon.api;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.net.http.HttpResponse;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Two indices have the same visible documents, and different hidden ones. The searches fail or succeed by the plan that
+ * the engine chooses, and must do the same on both.
+ */
+class HiddenDocumentsTest extends SecureClusterTest {
+    private static Client reader;
+
+    @BeforeAll
+    static void createIndices() {
+        create("twin-a", """
+            {'k': 's%03d', 'n': 48213, 'm': 'alpha beta', 't': 's%<03d zzé%<d secret', \
+            'many': ['a', 'b'],"""::formatted);
+        create("twin-b", _ -> "{'k': 'a', 'n': 100, 'm': 'q', 't': 'a', 'many': 'a',");
+        reader = user("twin-reader", """
+            {"index_permissions": [{"index_patterns": ["twin-*"], "allowed_actions": ["read"],
+              "dls": "%s"}]}""".formatted("""
+            {'bool': {'must_not': {'terms_set': {'hidden': {'terms': ['yes'], \
+            'minimum_should_match_field': 'one'}}}}}""".replace("'", "\\\"")));
+    }
+
+    private static void create(String index, IntFunction<String> hidden) {
+        ADMIN.ok("PUT", "/" + index, """
+            {"settings": {"number_of_shards": 1}, "mappings": {"properties": {"k": {"type": "keyword"},
+              "many": {"type": "keyword"}, "hidden": {"type": "keyword"}, "m": {"type": "match_only_text"}}}}""");
+        String visible = "{'index': {}}\n{'k': 'a', 'n': %d, 'sign': %d, 'flag': true, %s}\n";
+        IntFunction<String> item =
+                id -> "{'index': {'_id': '" + id + "'}}\n" + hidden.apply(id) + " 'hidden': 'yes', 'one': 1}\n";
+        String bulk = visible.formatted(100, 1, "'m': 'alpha beta', 'many': 'a', 't': 'a " + "z".repeat(40) + "'")
+                        .repeat(2)
+                + visible.formatted(101, -1, "'g': 'x'")
+                + visible.formatted(100, 1, "'g': 'x'").repeat(20)
+                + IntStream.range(0, 300).mapToObj(item).collect(Collectors.joining());
+        ADMIN.ok("POST", "/" + index + "/_bulk?refresh=true", bulk.replace('\'', '"'));
+        ADMIN.ok("POST", "/" + index + "/_bulk?refresh=true", item.apply(299).replace('\'', '"'));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "'suggest': {'s': {'text': 'secrit', 'term': {'field': 't'}}}",
+                """
+        'aggs': {'c': {'composite': {'sources': [{'a': {'terms': {'field': 'k'}}}, {'b': {'terms': {'field': 'flag'}}}],
+          'after': {'a': 's003', 'b': 'bad'}}}}""",
+                """
+        'aggs': {'t': {'terms': {'field': 'n', 'size': 1, 'shard_size': 1, 'missing': -30000},
+          'aggs': {'p': {'percentiles': {'field': 'sign', 'hdr': {}}}}}}""",
+                "'aggs': {'s': {'diversified_sampler': {'field': 'many'}}}",
+                """
+        'query': {'bool': {'filter': [{'match_phrase': {'m': 'alpha beta'}},
+          {'function_score': {'query': {'term': {'g': 'x'}}, 'field_value_factor': {'field': 'sign'},
+            'min_score': 0}}]}}""",
+                "'query': {'regexp': {'t': {'value': '([s-y]|z{40}).*needle', 'max_determinized_states': 25}}}"
+            })
+    void aSearchDoesNotTellThemApart(String members) {
+        assertThat(answer("twin-a", members)).isEqualTo(answer("twin-b", members));
+    }
+
+    private static String answer(String index, String members) {
+        HttpResponse<String> response = reader.send(
+                "POST", "/" + index + "/_search?size=0&filter_path=-took", "{" + members.replace('\'', '"') + "}");
+        return response.statusCode() == 200 ? response.body() : "status " + response.statusCode();
+    }
+}
