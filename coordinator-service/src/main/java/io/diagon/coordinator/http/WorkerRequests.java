@@ -1,7 +1,6 @@
 package io.diagon.coordinator.http;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.access.Action;
@@ -83,9 +82,7 @@ public final class WorkerRequests {
             }
             ResponsePart part;
             do {
-                CodedInputStream frame = socket.receive(MAX_PART_BYTES).newCodedInput();
-                frame.enableAliasing(true);
-                part = ResponsePart.parseFrom(frame);
+                part = FrameSocket.parse(socket.receive(MAX_PART_BYTES), ResponsePart.parser());
                 call.forbidRepeat();
                 part.getDenialsList().forEach(request.access.denials());
                 part.getTargetsList().forEach(request.access.targets());
@@ -98,9 +95,7 @@ public final class WorkerRequests {
     }
 
     private static void relay(ResponsePart part, HttpResponseStream out, IntConsumer onStatus) {
-
         if (part.getStatus() != 0) {
-
             part.getHeadersMap().forEach(out::header);
             out.status(part.getStatus());
             onStatus.accept(part.getStatus());

@@ -1,7 +1,6 @@
 package io.diagon.analysis;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Message;
 import com.google.protobuf.Parser;
 import io.diagon.block.ScriptHost;
@@ -138,8 +137,6 @@ final class ScriptCalls implements ScriptHost {
         socket.send(message.toByteString());
         memory.close();
         memory = messages.open();
-        CodedInputStream reply = socket.receive(memory).newCodedInput();
-        reply.enableAliasing(true);
-        return parser.parseFrom(reply);
+        return FrameSocket.parse(socket.receive(memory), parser);
     }
 }

@@ -3,7 +3,6 @@ package io.diagon.analysis;
 import com.google.common.base.Suppliers;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
-import com.google.protobuf.CodedInputStream;
 import io.diagon.analysis.worker.TextService;
 import io.diagon.block.ScriptHost;
 import io.diagon.error.ErrorCode;
@@ -156,13 +155,11 @@ public final class TextWorker {
             socket.send(work.toByteString());
             ByteString frame = socket.receive(memory);
             // An update keeps its source, and pays only for that. A view would keep the results of all others too.
-            boolean copies = work.hasUpdates();
-            if (copies) {
+            if (work.hasUpdates()) {
                 memory.add(frame.size(), "<worker_result>");
+                return TextWorkResult.parseFrom(frame);
             }
-            CodedInputStream result = frame.newCodedInput();
-            result.enableAliasing(!copies);
-            return TextWorkResult.parseFrom(result);
+            return FrameSocket.parse(frame, TextWorkResult.parser());
         }
     }
 }

@@ -1,5 +1,7 @@
 package io.diagon.memory;
 
+import io.diagon.error.GrpcFailures;
+import io.diagon.error.SearchException;
 import io.diagon.protocol.common.Failure;
 
 /** Pays for the heap of bodies, responses, joins, sorts and groups. So a large request gets 429, and ends no worker. */
@@ -23,6 +25,16 @@ public interface MemoryAccount {
     default void addFailure(Failure failure) {
         if (failure.getSerializedSize() > SHORT_FAILURE_BYTES) {
             add(2L * failure.getSerializedSize(), "<failure>");
+        }
+    }
+
+    /** Pays for the failure and returns it. Without room, it returns a shortened one. */
+    default Failure paid(Failure failure) {
+        try {
+            addFailure(failure);
+            return failure;
+        } catch (SearchException refused) {
+            return GrpcFailures.shortened(failure, SHORT_FAILURE_BYTES);
         }
     }
 

@@ -2,6 +2,8 @@ package io.diagon.worker;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -146,6 +148,13 @@ public final class FrameSocket implements AutoCloseable {
         int length = nextLength();
         memory.add(length, "<worker_result>");
         return read(length, length);
+    }
+
+    /** Parses a frame without a copy. So each field of bytes keeps the whole frame. */
+    public static <T> T parse(ByteString frame, Parser<T> parser) throws IOException {
+        CodedInputStream input = frame.newCodedInput();
+        input.enableAliasing(true);
+        return parser.parseFrom(input);
     }
 
     private int nextLength() throws IOException {

@@ -12,10 +12,8 @@ import io.diagon.coordinator.core.write.BulkExecutor.BulkItemResponse;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkOptions;
 import io.diagon.error.ConnectionLoss;
 import io.diagon.error.ErrorCode;
-import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
@@ -285,16 +283,9 @@ final class BulkAttempt {
             return result;
         }
         failureBytes += bytes;
-        try {
-            if (failureBytes > FREE_FAILURE_BYTES) {
-                options.memory().addFailure(failure);
-            }
-            return result;
-        } catch (SearchException full) {
-            return result.toBuilder()
-                    .setFailure(GrpcFailures.shortened(failure, MemoryAccount.SHORT_FAILURE_BYTES))
-                    .build();
-        }
+        return failureBytes > FREE_FAILURE_BYTES
+                ? result.toBuilder().setFailure(options.memory().paid(failure)).build()
+                : result;
     }
 
     /**

@@ -1,7 +1,6 @@
 package io.diagon.datanode.api.write;
 
 import com.google.protobuf.ByteString;
-import io.diagon.datanode.base.admission.ResponseMemory;
 import io.diagon.datanode.base.admission.WorkerPool;
 import io.diagon.datanode.base.format.FileFormat;
 import io.diagon.datanode.lifecycle.replication.PrimaryGroup;
@@ -365,7 +364,7 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
                 }
             };
         } catch (SearchException e) {
-            results[position] = DynamicMappingWriter.failed(ResponseMemory.paid(e.toFailure(), response));
+            results[position] = DynamicMappingWriter.failed(response.paid(e.toFailure()));
             return null;
         }
     }
@@ -408,7 +407,7 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
                 applied.add(logged(batch.get(i), result));
             } else {
                 result = result.toBuilder()
-                        .setFailure(ResponseMemory.paid(result.getFailure(), response))
+                        .setFailure(response.paid(result.getFailure()))
                         .build();
             }
             if (!result.getDefinition().isEmpty()) {

@@ -2,8 +2,6 @@ package io.diagon.datanode.base.admission;
 
 import io.diagon.engine.AnswerMemory;
 import io.diagon.error.GrpcFailures;
-import io.diagon.error.SearchException;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.common.Failure;
 import java.util.concurrent.atomic.AtomicLong;
@@ -36,17 +34,7 @@ public final class ResponseMemory implements AutoCloseable {
 
     /** Converts the failure of a shard, and pays for it. */
     public Failure failure(Throwable cause) {
-        return paid(GrpcFailures.toFailure(cause), memory);
-    }
-
-    /** Cuts a failure that the account refuses. */
-    public static Failure paid(Failure failure, MemoryAccount memory) {
-        try {
-            memory.addFailure(failure);
-            return failure;
-        } catch (SearchException refused) {
-            return GrpcFailures.shortened(failure, MemoryAccount.SHORT_FAILURE_BYTES);
-        }
+        return memory.paid(GrpcFailures.toFailure(cause));
     }
 
     /** Memory for work that ends before the response is sent. */

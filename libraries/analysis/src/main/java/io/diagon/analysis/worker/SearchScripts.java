@@ -1,6 +1,5 @@
 package io.diagon.analysis.worker;
 
-import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Parser;
 import io.diagon.protocol.worker.ScriptCall;
 import io.diagon.protocol.worker.ScriptColumn;
@@ -45,8 +44,6 @@ record SearchScripts(WorkerTask task, FrameSocket socket, ShardScripts scripts) 
     }
 
     private <T> T receive(Parser<T> parser) throws IOException {
-        CodedInputStream frame = socket.receive(Integer.MAX_VALUE).newCodedInput();
-        frame.enableAliasing(true);
-        return parser.parseFrom(frame);
+        return FrameSocket.parse(socket.receive(Integer.MAX_VALUE), parser);
     }
 }

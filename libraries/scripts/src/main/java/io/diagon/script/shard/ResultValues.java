@@ -135,34 +135,32 @@ final class ResultValues {
     ByteString build() {
         ByteBuffer packed = ByteBuffer.allocate(size * Long.BYTES).order(ByteOrder.LITTLE_ENDIAN);
         packed.asLongBuffer().put(numbers, 0, size);
-        return values.build().toByteString().concat(numbersField(packed));
+        return values.build().toByteString().concat(numbersField(UnsafeByteOperations.unsafeWrap(packed)));
     }
 
     /** Returns encoded {@link ScriptValues} with one double for each document. */
     static ByteString ofDoubles(double[] numbers, int size) {
-        ByteBuffer packed = ByteBuffer.allocate(size * Double.BYTES).order(ByteOrder.LITTLE_ENDIAN);
-        packed.asDoubleBuffer().put(numbers, 0, size);
-        return numbersField(packed);
+        return numbersField(ofNumbers(numbers, size));
     }
 
     /** Returns the result of a block that wants numbers. */
     static ByteString ofNumbers(double[] numbers, int size) {
-        ByteBuffer encoded = ByteBuffer.allocate(size * Double.BYTES).order(ByteOrder.nativeOrder());
+        ByteBuffer encoded = ByteBuffer.allocate(size * Double.BYTES).order(ByteOrder.LITTLE_ENDIAN);
         encoded.asDoubleBuffer().put(numbers, 0, size);
         return UnsafeByteOperations.unsafeWrap(encoded.array());
     }
 
     /** The builder of the message would write one number after the other. */
-    private static ByteString numbersField(ByteBuffer packed) {
-        byte[] head = new byte[1 + CodedOutputStream.computeUInt32SizeNoTag(packed.capacity())];
+    private static ByteString numbersField(ByteString packed) {
+        byte[] head = new byte[1 + CodedOutputStream.computeUInt32SizeNoTag(packed.size())];
         CodedOutputStream out = CodedOutputStream.newInstance(head);
         try {
             out.writeTag(ScriptValues.NUMBERS_FIELD_NUMBER, WireFormat.WIRETYPE_LENGTH_DELIMITED);
-            out.writeUInt32NoTag(packed.capacity());
+            out.writeUInt32NoTag(packed.size());
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return UnsafeByteOperations.unsafeWrap(head).concat(UnsafeByteOperations.unsafeWrap(packed));
+        return UnsafeByteOperations.unsafeWrap(head).concat(packed);
     }
 
     static double number(@Nullable Object value) {
