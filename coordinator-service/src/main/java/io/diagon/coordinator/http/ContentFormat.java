@@ -113,7 +113,7 @@ enum ContentFormat {
         public JsonGenerator writeRawValue(String json) {
             try (JsonParser parser = DocumentJson.FACTORY.createParser(ObjectReadContext.empty(), json)) {
                 parser.nextToken();
-                delegate.copyCurrentStructure(parser);
+                DocumentJson.copy(parser, delegate);
             }
             return this;
         }

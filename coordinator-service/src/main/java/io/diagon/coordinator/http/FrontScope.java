@@ -150,7 +150,10 @@ final class FrontScope extends RequestScope {
     public void spend(long steps) {
         if (isInFront()) {
             long total = spent.addAndGet(steps);
-            if (total > FrontBudget.OF_REQUEST || (total - taken >= STEP && !tryTakeUpTo(total))) {
+            // Steps are estimates, and the alarm measures.
+            if (total > FrontBudget.OF_REQUEST
+                    || HeapAlarm.OF_PROCESS.isOn()
+                    || (total - taken >= STEP && !tryTakeUpTo(total))) {
                 requireWorker();
             }
         } else if (Thread.currentThread().isVirtual() && spent.addAndGet(steps) > FrontBudget.OF_REQUEST) {

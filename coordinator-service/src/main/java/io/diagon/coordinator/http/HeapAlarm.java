@@ -4,6 +4,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.util.concurrent.TimeUnit;
 import javax.management.NotificationEmitter;
+import org.jspecify.annotations.Nullable;
 
 /** Tells whether a recent garbage collection has left the heap nearly full. Thread-safe. */
 final class HeapAlarm {
@@ -14,7 +15,8 @@ final class HeapAlarm {
 
     static final HeapAlarm OF_PROCESS = new HeapAlarm();
 
-    private volatile long endNanos = System.nanoTime();
+    /** Null until the first alarm, which spares the clock. */
+    private volatile @Nullable Long endNanos;
 
     private HeapAlarm() {
         for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
@@ -29,6 +31,7 @@ final class HeapAlarm {
     }
 
     boolean isOn() {
-        return System.nanoTime() - endNanos < 0;
+        Long end = endNanos;
+        return end != null && System.nanoTime() - end < 0;
     }
 }

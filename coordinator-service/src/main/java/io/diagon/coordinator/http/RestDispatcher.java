@@ -454,7 +454,9 @@ final class RestDispatcher {
         private void respond(RestResponse response, boolean mayBeLong) {
             if (move != null
                     && scope instanceof FrontScope front
-                    && (front.moves() || (mayBeLong && isTooLong(response)))) {
+                    && (front.hasMoved()
+                            || (mayBeLong && isTooLong(response))
+                            || (!mayMoveForResponse && front.moves()))) {
                 moveToWorker(front);
                 return;
             }
@@ -506,7 +508,12 @@ final class RestDispatcher {
                     throw failure;
                 }
                 out.reset();
-                ResponseWriter.write(onFailure(failure), query, out);
+                if (!scope.hasMoved()) {
+                    ResponseWriter.write(onFailure(failure), query, out);
+                }
+            }
+            if (mayMoveForResponse && scope instanceof FrontScope front && front.moves()) {
+                throw new Attempt.Abandoned(); // the writer has proved costly, and has sent nothing
             }
             metrics.countIfRejected(out.status(), cause);
             finish();

@@ -121,6 +121,9 @@ public final class DateFormat {
             }
             CACHE.put(key, format);
         }
+        if (format.hasZoneNames()) {
+            RequestScope.current().preferWorker();
+        }
         return format;
     }
 
@@ -168,9 +171,6 @@ public final class DateFormat {
     public @Nullable Instant parse(String text, ZoneId zone, boolean roundUp) {
         if (text.length() > MAX_TEXT_LENGTH) {
             return null;
-        }
-        if (hasZoneNames()) {
-            RequestScope.current().preferWorker();
         }
         DateFormatter parser = formatter();
         try {

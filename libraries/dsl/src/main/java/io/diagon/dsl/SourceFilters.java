@@ -1,6 +1,7 @@
 package io.diagon.dsl;
 
 import com.google.protobuf.ByteString;
+import io.diagon.dsl.json.DocumentJson;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.protocol.common.SourceFilter;
@@ -41,7 +42,7 @@ public final class SourceFilters {
 
     /** Parses the value that the parser has reached, and moves to its end. */
     public static @Nullable SourceFilter parse(JsonParser parser) {
-        byte[] value = RawJson.bytes(json -> json.copyCurrentStructure(parser));
+        byte[] value = RawJson.bytes(json -> DocumentJson.copy(parser, json));
         return parse(Json.parse(ByteString.copyFrom(value)));
     }
 }

@@ -1,5 +1,6 @@
 package io.diagon.master.index;
 
+import com.google.common.collect.ImmutableSet;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.IndexTemplates;
 import io.diagon.cluster.StoredObject;
@@ -133,7 +134,7 @@ public final class TemplateChanges {
     }
 
     private static void checkUnused(ClusterState state, List<String> components) {
-        Set<String> removed = Set.copyOf(components);
+        Set<String> removed = ImmutableSet.copyOf(components);
         List<String> users = state.templates(Kind.COMPOSABLE).stream()
                 .filter(template -> template.getComposedOfList().stream().anyMatch(removed::contains))
                 .map(IndexTemplate::getName)

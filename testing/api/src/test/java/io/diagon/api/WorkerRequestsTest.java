@@ -59,6 +59,23 @@ class WorkerRequestsTest extends SecureClusterTest {
     }
 
     @Test
+    void manyEmptyBucketsMove() {
+        String search = """
+            {}
+            {"size": 0, "aggs": {"a": {"aggs": {%s}, \
+            "histogram": {"field": "n", "interval": 1, "extended_bounds": {"min": 1, "max": %d}}}}}
+            """;
+        String hits = "\"h\": {\"top_hits\": {\"_source\": [" + "1,".repeat(5000) + "1]}}";
+
+        inWorker(
+                "empty",
+                "POST",
+                "/pages/_msearch?filter_path=took",
+                search.formatted("", 30_000).repeat(3));
+        inWorker("defined", "POST", "/pages/_msearch?filter_path=took", search.formatted(hits, 200));
+    }
+
+    @Test
     void manySearchesOfOneRequestMove() {
         assertThat(inWorker("many", "POST", "/none*/_msearch", "{}\n{}\n".repeat(2000))
                         .get("responses"))

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.api.cluster;
 
+import com.google.common.collect.ImmutableSet;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.coordinator.core.access.Action;
@@ -66,7 +67,7 @@ final class SearchShardsEndpoint implements RestEndpoint {
         record Shard(IndexMetadata index, List<ShardRouting> copies) {}
         List<Shard> shards = new ArrayList<>();
         for (ResolvedIndex index : indices) {
-            Set<String> routing = Set.copyOf(request.list(ROUTING));
+            Set<String> routing = ImmutableSet.copyOf(request.list(ROUTING));
             SortedSet<Integer> numbers = preference.shards(
                     DocumentRouter.shards(index.index(), routing.isEmpty() ? index.searchRouting() : routing));
             int position = 0;

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.api.index;
 
+import com.google.common.collect.ImmutableMap;
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.index.AliasJson;
 import io.diagon.coordinator.core.index.DefinitionParser;
@@ -12,7 +13,6 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexDefinition;
 import io.diagon.protocol.cluster.IndexTemplate;
 import io.diagon.protocol.cluster.IndexTemplate.Kind;
-import java.util.Map;
 import tools.jackson.core.JsonGenerator;
 
 /** Parses and writes the JSON definitions of templates. */
@@ -46,7 +46,7 @@ public final class TemplateJson {
         });
         DefinitionParser.checkFilters(definition);
         if (kind == Kind.LEGACY) { // its aliases have only filters and routing, as in OpenSearch
-            Map.copyOf(definition.getAliasesMap())
+            ImmutableMap.copyOf(definition.getAliasesMap())
                     .forEach((alias, given) -> definition.putAliases(
                             alias,
                             given.toBuilder()

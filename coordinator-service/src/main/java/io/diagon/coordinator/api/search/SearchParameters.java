@@ -2,6 +2,7 @@ package io.diagon.coordinator.api.search;
 
 import static io.diagon.error.SearchException.invalid;
 
+import com.google.common.collect.ImmutableSet;
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.coordinator.core.search.fanout.FanOutOptions;
@@ -18,7 +19,6 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.remote.RemoteRequest;
 import io.diagon.protocol.search.SearchBody;
 import java.time.Duration;
-import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -149,7 +149,7 @@ public final class SearchParameters {
 
     private Set<String> routing() {
         String routing = values.get(ROUTING, "");
-        return routing.isEmpty() ? Set.of() : Set.copyOf(List.of(routing.split(",", -1)));
+        return routing.isEmpty() ? Set.of() : ImmutableSet.copyOf(routing.split(",", -1));
     }
 
     private boolean statistics() {

@@ -54,7 +54,7 @@ public final class SourceFiltering {
                         TokenFilter.Inclusion.INCLUDE_ALL_AND_PATH,
                         true)) {
             parser.nextToken();
-            json.copyCurrentStructure(parser);
+            DocumentJson.copy(parser, json);
         }
         ByteString filtered = out.toByteString();
         return filtered.isEmpty() ? EMPTY : filtered;

@@ -1,6 +1,9 @@
 package io.diagon.dsl.json;
 
 import io.diagon.script.runtime.SharedJsonFactory;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
 import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamWriteConstraints;
 import tools.jackson.core.json.JsonFactory;
@@ -24,4 +27,18 @@ public final class DocumentJson {
                     .build()));
 
     private DocumentJson() {}
+
+    /** Copies the value at the current token. A huge number stays a text, because its conversion takes seconds. */
+    public static void copy(JsonParser from, JsonGenerator to) {
+        int depth = 0;
+        do {
+            JsonToken token = from.currentToken();
+            depth += token.isStructStart() ? 1 : token.isStructEnd() ? -1 : 0;
+            if (token.isNumeric() && from.getStringLength() > StreamReadConstraints.DEFAULT_MAX_NUM_LEN) {
+                to.writeNumber(from.getString());
+            } else {
+                to.copyCurrentEvent(from);
+            }
+        } while (depth > 0 && from.nextToken() != null);
+    }
 }

@@ -37,7 +37,7 @@ public final class RawJson implements SerializableString {
     public static void copy(JsonGenerator json, ByteString value) {
         try (JsonParser parser = DocumentJson.FACTORY.createParser(ObjectReadContext.empty(), value.toByteArray())) {
             parser.nextToken();
-            json.copyCurrentStructure(parser);
+            DocumentJson.copy(parser, json);
         }
     }
 

@@ -8,6 +8,7 @@ import io.diagon.dsl.aggregation.type.EncodedPartial;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.PartialAggregation;
 import io.diagon.protocol.aggregation.RangePartial;
@@ -33,8 +34,11 @@ public final class AggregationReducer {
     /** The objects of a bucket and its key during a merge. */
     private static final int BUCKET_BYTES = 256;
 
+    private static final int STEPS_PER_DEFINED_BYTE = 8;
+
     private static final Scripts INLINE_SCRIPTS = new Scripts(_ -> ClusterState.UNKNOWN);
 
+    private final RequestScope scope = RequestScope.current();
     private final int maxBuckets;
     private final MemoryAccount memory;
     private final Scripts scripts;
@@ -106,6 +110,8 @@ public final class AggregationReducer {
 
     private PartialAggregation merge(Aggregation aggregation, List<EncodedPartial> partials) {
         addResults(1);
+        // Merges and writers may read the definition for each bucket.
+        scope.spend((long) STEPS_PER_DEFINED_BYTE * aggregation.getSerializedSize());
         // An automatic histogram chooses its buckets by those of all shards.
         if (!finishes && (partials.size() == 1 || aggregation.hasAutoHistogram())) {
             PartialAggregation.Builder unchanged = PartialAggregation.newBuilder();
@@ -230,7 +236,7 @@ public final class AggregationReducer {
         memory.add(count * RESULT_BYTES, "<reduce_aggs>");
     }
 
-    /** Throws TOO_MANY_BUCKETS if the response would have more than the maximum. */
+    /** Pays for buckets. Throws TOO_MANY_BUCKETS if the response would have more than the maximum. */
     public void addBuckets(long count) {
         buckets += count;
         if (buckets > maxBuckets) {
@@ -240,5 +246,6 @@ public final class AggregationReducer {
                             + buckets
                             + "]. This limit can be set by changing the [search.max_buckets] cluster level setting.");
         }
+        addResults(count); // no shard has sent the empty ones
     }
 }
