@@ -145,8 +145,7 @@ WeightPtr source_phrase_weight(Compiler& compiler, const FieldDef& field,
       any.push_back(term_weight(compiler.snapshot(), field, term, Bm25::constant(), 0));
     all.filter.push_back(disjunction_weight(compiler, std::move(any)));
   }
-  const std::shared_ptr<const Weight> candidates =
-      visible_matches_weight(Compiler(compiler.context(), false), bool_weight(compiler, std::move(all)));
+  const std::shared_ptr<const Weight> candidates = bool_weight(compiler, std::move(all));
   if (candidates->matches_nothing()) return match_none_weight();
 
   return filter_weight(

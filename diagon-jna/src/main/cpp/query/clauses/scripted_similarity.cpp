@@ -9,16 +9,13 @@ namespace {
 // Scores each match with its frequency.
 class FrequencyScorer final : public Scorer {
  public:
-  // Hidden documents must not decide which clause leads.
-  FrequencyScorer(std::unique_ptr<Scorer> matches, const SegmentReader& reader)
-      : cost_(reader.hides_documents() ? reader.counted_docs() : matches->cost()), matches_(std::move(matches)) {}
+  explicit FrequencyScorer(std::unique_ptr<Scorer> matches) : matches_(std::move(matches)) {}
 
   uint32_t advance(uint32_t target) override { return doc_ = matches_->advance(target); }
-  uint64_t cost() const override { return cost_; }
+  uint64_t cost() const override { return matches_->cost(); }
   float score() override { return matches_->frequency(); }
 
  private:
-  const uint64_t cost_;
   std::unique_ptr<Scorer> matches_;
 };
 
@@ -47,7 +44,7 @@ class ScriptedSimilarityWeight final : public Weight {
       if (scores != nullptr) score(norms, {docs, count}, scores);
       return count;
     };
-    return std::make_unique<TwoPhaseScorer>(reader, std::make_unique<FrequencyScorer>(std::move(matches), reader),
+    return std::make_unique<TwoPhaseScorer>(reader, std::make_unique<FrequencyScorer>(std::move(matches)),
                                             TwoPhaseScorer::Scores::kOnRequest, verify);
   }
   std::optional<uint64_t> count(size_t segment) const override { return matches_->count(segment); }

@@ -4,7 +4,6 @@ import java.lang.management.ManagementFactory;
 import java.lang.management.MemoryPoolMXBean;
 import java.util.concurrent.TimeUnit;
 import javax.management.NotificationEmitter;
-import org.jspecify.annotations.Nullable;
 
 /** Tells whether a recent garbage collection has left the heap nearly full. Thread-safe. */
 final class HeapAlarm {
@@ -15,8 +14,7 @@ final class HeapAlarm {
 
     static final HeapAlarm OF_PROCESS = new HeapAlarm();
 
-    /** Null until the first alarm, which spares the clock. */
-    private volatile @Nullable Long endNanos;
+    private volatile long endNanos = System.nanoTime();
 
     private HeapAlarm() {
         for (MemoryPoolMXBean pool : ManagementFactory.getMemoryPoolMXBeans()) {
@@ -31,7 +29,6 @@ final class HeapAlarm {
     }
 
     boolean isOn() {
-        Long end = endNanos;
-        return end != null && System.nanoTime() - end < 0;
+        return System.nanoTime() - endNanos < 0;
     }
 }

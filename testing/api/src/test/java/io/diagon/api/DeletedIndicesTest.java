@@ -3,6 +3,7 @@ package io.diagon.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
+import io.diagon.dsl.json.Json;
 import io.diagon.testing.Poll;
 import java.lang.management.ManagementFactory;
 import java.util.Map;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 /** The master, the coordinator and the data nodes share the heap of this JVM. */
 class DeletedIndicesTest extends SharedClusterTest {
     private static final int INDICES = 12;
+    private static final String TREE = Json.class.getName();
     /** Histories and caches of a fixed size, threads with their buffers, and counters until the next command. */
     private static final Pattern BOUNDED =
             Pattern.compile("StateHistory|StateChange|Sample|OperationResult|insights|RequestCost"
@@ -25,6 +27,14 @@ class DeletedIndicesTest extends SharedClusterTest {
         rest.put("/_snapshot/bucket", "{\"type\": \"fs\", \"settings\": {\"location\": \"deleted\"}}");
         rest.put("/stays", "");
         useAndDelete(2); // classes create their constants
+
+        // The secure cluster of this JVM polls the statistics of its worker, so their trees may grow once after its
+        // last test. A leak grows again.
+        assertThat(leavesOnlyJson() && leavesOnlyJson()).isFalse();
+    }
+
+    /** Returns whether deleted indices leave JSON trees. Fails if they leave other objects. */
+    private static boolean leavesOnlyJson() throws Exception {
         Map<String, Long> before = instances();
 
         useAndDelete(INDICES);
@@ -33,9 +43,10 @@ class DeletedIndicesTest extends SharedClusterTest {
             Map<String, Long> added = instances();
             added.replaceAll((type, count) -> count - before.getOrDefault(type, 0L));
             added.values().removeIf(count -> count < INDICES / 2);
-            assertThat(added).isEmpty();
+            assertThat(added.keySet()).isSubsetOf(TREE);
             return true;
         });
+        return instances().getOrDefault(TREE, 0L) - before.getOrDefault(TREE, 0L) >= INDICES / 2;
     }
 
     private static void useAndDelete(int indices) throws Exception {
@@ -68,8 +79,6 @@ class DeletedIndicesTest extends SharedClusterTest {
                 .matcher(histogram)
                 .results()
                 .filter(line -> !BOUNDED.matcher(line.group(2)).find())
-                // On a busy machine, some dozen of these stay. Their holder is unknown, so this may hide a leak.
-                .filter(line -> !line.group(2).equals("io.diagon.dsl.json.Json"))
                 .collect(Collectors.toMap(line -> line.group(2), line -> Long.valueOf(line.group(1)), Long::sum));
     }
 }

@@ -4,8 +4,6 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.datanode.base.admission.ThreadPools;
 import io.diagon.datanode.base.admission.WorkerPool;
 import io.diagon.error.SearchException;
-import io.diagon.memory.CurrentUser;
-import io.diagon.memory.FairShare;
 import io.diagon.settings.ShardRuleSettings;
 import java.time.Duration;
 import java.util.EnumMap;
@@ -164,24 +162,20 @@ public final class MaintenanceScheduler {
         }
         long changes = shard.maintenance().changes();
         task.isRunning = true;
-        Runnable job = () -> {
-            try {
-                work.run();
-                task.changes = changes;
-            } catch (RuntimeException e) {
-                if (shard.state() == ShardState.STARTED) {
-                    LOG.warn("maintenance failed [{}] [{}]", kind, shard.key(), e);
-                }
-            } finally {
-                task.ended = System.nanoTime();
-                task.isRunning = false;
-            }
-        };
         try {
-            // The owner only chooses the queue. Its limits of memory must not refuse a refresh.
-            CurrentUser.run(
-                    shard.index().getOwner(),
-                    () -> poolOf(kind).execute(() -> CurrentUser.run(FairShare.NO_USER, job)));
+            poolOf(kind).execute(() -> {
+                try {
+                    work.run();
+                    task.changes = changes;
+                } catch (RuntimeException e) {
+                    if (shard.state() == ShardState.STARTED) {
+                        LOG.warn("maintenance failed [{}] [{}]", kind, shard.key(), e);
+                    }
+                } finally {
+                    task.ended = System.nanoTime();
+                    task.isRunning = false;
+                }
+            });
         } catch (SearchException queueIsFull) {
             task.ended = now;
             task.isRunning = false;

@@ -160,6 +160,7 @@ class LargeRequestsTest {
                 }))
                 .toList();
         List<Long> millis = new ArrayList<>();
+        List<Long> writeMillis = new ArrayList<>();
         Map<String, Long> peakMebibytes = new TreeMap<>();
         while (clients.stream().anyMatch(Thread::isAlive)
                 && (failures.isEmpty() || cluster.crashedNodes().isEmpty())) {
@@ -182,20 +183,25 @@ class LargeRequestsTest {
                 System.out.println("the other user got " + small);
                 failures.add("the other user got " + small);
             }
+            start = System.nanoTime();
             RestClient.Response write = other.send("PUT", "/small/_doc/" + millis.size() % 1000, "{\"body\": \"w1\"}");
+            writeMillis.add((System.nanoTime() - start) / 1_000_000);
             if (write.status() >= 300) {
                 failures.add("a write of the other user got " + write);
             }
             Thread.sleep(50);
         }
         Collections.sort(millis);
+        Collections.sort(writeMillis);
         System.out.printf(
-                "statuses %s; the other user's %d searches: p50 %d ms, p99 %d ms, max %d ms; most MiB %s%n",
+                "statuses %s; the other user's %d searches: p50 %d ms, p99 %d ms, max %d ms; "
+                        + "writes: p99 %d ms; most MiB %s%n",
                 statuses,
                 millis.size(),
                 millis.get(millis.size() / 2),
                 millis.get(millis.size() * 99 / 100),
                 millis.getLast(),
+                writeMillis.get(writeMillis.size() * 99 / 100),
                 peakMebibytes);
 
         assertThat(cluster.crashedNodes()).isEmpty();
