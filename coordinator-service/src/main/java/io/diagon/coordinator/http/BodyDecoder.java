@@ -20,7 +20,6 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
-import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.ObjectWriteContext;
 import tools.jackson.core.StreamWriteFeature;
 
@@ -138,7 +137,7 @@ record BodyDecoder(String encoding, ContentFormat format) {
     /** Each value becomes a line, as bulk requests need it. */
     private void convert(InputStream in, OutputStream out) throws IOException {
         RequestScope.current().requireWorker();
-        try (JsonParser parser = format.factory().createParser(ObjectReadContext.empty(), in)) {
+        try (JsonParser parser = format.parser(in)) {
             // Smile ends each document of a stream with a marker, for which the parser returns no token.
             while (parser.nextToken() != null || (format == ContentFormat.SMILE && parser.nextToken() != null)) {
                 try (JsonGenerator json = DocumentJson.FACTORY.createGenerator(BINARY_AS_BASE64, out)) {

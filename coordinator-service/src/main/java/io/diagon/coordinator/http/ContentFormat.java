@@ -1,7 +1,11 @@
 package io.diagon.coordinator.http;
 
 import io.diagon.dsl.json.DocumentJson;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
@@ -90,8 +94,18 @@ enum ContentFormat {
         return type.group(1) == null ? JSON : valueOf(type.group(1).toUpperCase(Locale.ROOT));
     }
 
-    TokenStreamFactory factory() {
-        return factory;
+    JsonParser parser(InputStream in) {
+        if (this != YAML) {
+            return factory.createParser(ObjectReadContext.empty(), in);
+        }
+        return factory.createParser(
+                ObjectReadContext.empty(), new InputStreamReader(in, StandardCharsets.UTF_8.newDecoder()) {
+                    /** SnakeYAML reads beyond its buffer if that ends within a surrogate pair. */
+                    @Override
+                    public int read(char[] buffer, int offset, int length) throws IOException {
+                        return super.read(buffer, offset, length > 1 ? length - 1 : length);
+                    }
+                });
     }
 
     String contentType() {
