@@ -166,7 +166,8 @@ void Background::count_in_column(const Column& column, const InvertedField* post
 void Background::scan(const Column& column, Docs docs, int step, std::vector<Code>& codes) const {
   // Clearing a counter for every code pays only for many documents.
   constexpr uint64_t kCountersPerDoc = 4;
-  const uint64_t counters = column.max_code / kCountersPerDoc < docs.count ? column.max_code + 1 : 0;
+  const uint64_t counters =
+      column.max_code / kCountersPerDoc < docs.count && !context_.snapshot.hides_documents() ? column.max_code + 1 : 0;
   context_.memory->reserve(counters * sizeof(int), "aggregation buckets");
   std::vector<int> by_code(counters);
   each_live_batch(docs.bits, column.max_doc, Deadline(), [&](std::span<const uint32_t> batch) {

@@ -2,6 +2,7 @@
 #include "aggregate/key_source.h"
 
 #include <algorithm>
+#include <cfloat>
 #include <charconv>
 #include <cmath>
 #include <ranges>
@@ -36,6 +37,14 @@ std::optional<std::pair<int64_t, int64_t>> value_bounds(const ValuesSource& sour
     if (column != nullptr && column->value_count != 0) take(column->min, column->max);
   }
   if (source.missing()) take(*source.missing(), *source.missing());
+  // The bounds decide the width of a key, so the memory of a request would tell hidden values.
+  if (context.snapshot.hides_documents()) {
+    switch (source.kind()) {
+      case Column::Kind::kDouble: take(to_sortable(-DBL_MAX), to_sortable(DBL_MAX)); break;
+      case Column::Kind::kUnsigned: take(0, -1); break;
+      default: take(INT64_MIN, INT64_MAX);
+    }
+  }
   return range;
 }
 

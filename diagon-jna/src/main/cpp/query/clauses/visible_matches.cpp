@@ -7,41 +7,51 @@
 
 #include "query/clauses/clauses.h"
 #include "query/scorers/batch.h"
-#include "query/scorers/conjunction.h"
 #include "query/scorers/doc_set.h"
+#include "query/scorers/two_phase_scorer.h"
 
 namespace diagon {
 namespace {
 
-// The visible matches of a clause with their scores. Its estimates come from these matches, and not from the clause.
+// The visible matches of a clause with their scores. Its estimates and its batches come from these matches.
 class VisibleScoresScorer final : public Scorer {
  public:
-  // visible: not empty.
-  VisibleScoresScorer(const std::shared_ptr<const DocSet>& visible, std::unique_ptr<Scorer> all)
-      : cost_(visible->size()), work_(visible->work()) {
-    std::vector<RequiredClause> clauses;
-    clauses.push_back({doc_set_scorer(visible), false});
-    clauses.push_back({std::move(all), true});
-    both_ = std::make_unique<ConjunctionScorer>(std::move(clauses), nullptr, nullptr, visible->max_doc());
-  }
+  VisibleScoresScorer(std::unique_ptr<Scorer> visible, std::unique_ptr<Scorer> all)
+      : visible_(std::move(visible)), all_(std::move(all)) {}
 
-  uint32_t advance(uint32_t target) override { return doc_ = both_->seek(target); }
-  float score() override { return both_->score(); }
-  uint64_t cost() const override { return cost_; }
-  Work work() const override { return work_; }
+  uint32_t advance(uint32_t target) override { return doc_ = visible_->seek(target); }
+  float score() override { return all_->seek(doc_) == doc_ ? all_->score() : 0; }
+  uint64_t cost() const override { return visible_->cost(); }
+  Work work() const override { return visible_->work(); }
   uint32_t next_batch(uint32_t& from, uint32_t limit, uint32_t* docs, double* scores) override {
-    return both_->next_batch(from, limit, docs, scores);
+    const uint32_t count = visible_->next_batch(from, limit, docs, nullptr);
+    if (scores != nullptr) std::fill_n(scores, count, 0.0);
+    return add_to_scores(docs, scores, count);
   }
   uint32_t apply(Occur occur, uint32_t* docs, double* scores, uint32_t count) override {
-    return both_->apply(occur, docs, scores, count);
+    if (occur != Occur::kShould) count = visible_->apply(occur, docs, scores, count);
+    return occur == Occur::kMustNot ? count : add_to_scores(docs, scores, count);
   }
-  void into_bit_set(uint32_t from, uint32_t to, uint64_t* words) override { both_->into_bit_set(from, to, words); }
+  void into_bit_set(uint32_t from, uint32_t to, uint64_t* words) override { visible_->into_bit_set(from, to, words); }
 
  private:
-  const uint64_t cost_;
-  const Work work_;
-  std::unique_ptr<Scorer> both_;
+  uint32_t add_to_scores(uint32_t* docs, double* scores, uint32_t count) {
+    return scores == nullptr || count == 0 ? count : all_->apply(Occur::kShould, docs, scores, count);
+  }
+
+  const std::unique_ptr<Scorer> visible_, all_;
 };
+
+// A list would run the scripts of the clause on documents that other clauses exclude. So it only tests visible
+// candidates, and offers none of its own.
+std::unique_ptr<Scorer> testing_scorer(const SegmentReader& reader, std::shared_ptr<Scorer> all, bool has_scores) {
+  auto verify = [all = std::move(all)](uint32_t* docs, double* scores, uint32_t count) {
+    if (scores != nullptr) std::fill_n(scores, count, 0.0);
+    return all->apply(Occur::kMust, docs, scores, count);
+  };
+  using enum TwoPhaseScorer::Scores;
+  return std::make_unique<TwoPhaseScorer>(reader, nullptr, has_scores ? kOnRequest : kNone, verify);
+}
 
 // Whether a clause has a scorer, its cost and its candidates decide which other clauses run, and a user sees that by
 // their errors. So they follow only from the visible matches. The price is that a clause is listed in the whole
@@ -62,14 +72,14 @@ class VisibleMatchesWeight final : public Weight {
     if (listed_[segment] == nullptr) {
       const SegmentReader& reader = snapshot_.segment(segment);
       auto all = all_->scorer(segment);
-      // A second phase gets only live documents.
-      if (all == nullptr || !reader.hides_documents() || all->runs_scripts()) return all;
+      if (all == nullptr || !reader.hides_documents()) return all;
+      if (all->runs_scripts()) return testing_scorer(reader, std::move(all), scores_);
       listed_[segment] = list(*all, reader);
     }
     if (!scores_ || listed_[segment]->size() == 0) return doc_set_scorer(listed_[segment]);
     auto scoring = all_->scorer(segment);
     if (scoring == nullptr) return nullptr;
-    return std::make_unique<VisibleScoresScorer>(listed_[segment], std::move(scoring));
+    return std::make_unique<VisibleScoresScorer>(doc_set_scorer(listed_[segment]), std::move(scoring));
   }
   bool cheap_to_count() const override { return all_->cheap_to_count(); }
   bool has_constant_score() const override { return all_->has_constant_score(); }

@@ -105,7 +105,7 @@ StepBounds Program::open_field(v1::Step& spec) const {
     all.max = std::max(all.max, normalized(*column, column->max));
   }
   // The bounds choose arrays, so the memory of a request would tell hidden values.
-  if (kind != Column::Kind::kOrdinal && snapshot_.hides_documents()) return {};
+  if (kind != Column::Kind::kOrdinal && hides_documents_) return {};
   return all.min > all.max ? StepBounds{0, 0, true} : all;
 }
 
@@ -117,9 +117,9 @@ std::span<const StepBounds> Program::bounds_where(uint32_t field, CodeBounds cod
   const Column& of = *column(field);
   for (uint32_t i = 0; i < size(); ++i) {
     const auto [a, b, c] = steps_[i].operands;
-    if (i == field)
+    if (i == field && !hides_documents_)
       narrowed_[i] = {normalized(of, of.value_of(codes.least)), normalized(of, of.value_of(codes.greatest)), false};
-    else if (steps_[i].field == field)
+    else if (i != field && steps_[i].field == field)
       narrowed_[i] = bounds_of_operation(spec(i), narrowed_[a], narrowed_[b], narrowed_[c]);
     else
       narrowed_[i] = bounds(i);

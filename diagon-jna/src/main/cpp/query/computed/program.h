@@ -87,6 +87,7 @@ class Program {
 
   const QueryContext& context_;
   const Snapshot& snapshot_;
+  const bool hides_documents_ = snapshot_.hides_documents();  // then the bounds of columns and zones are secret
   std::vector<Step> steps_;
   std::vector<StepBounds> narrowed_;
   size_t segment_ = SIZE_MAX;

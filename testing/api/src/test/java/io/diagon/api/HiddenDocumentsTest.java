@@ -7,6 +7,7 @@ import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -24,7 +25,8 @@ class HiddenDocumentsTest extends SecureClusterTest {
             'many': ['a', 'b'],"""::formatted);
         create("twin-b", _ -> "{'k': 'a', 'n': 100, 'm': 'q', 't': 'a', 'many': 'a',");
         reader = user("twin-reader", """
-            {"index_permissions": [{"index_patterns": ["twin-*"], "allowed_actions": ["read"],
+            {"cluster_permissions": ["cluster:admin/opensearch/sql"],
+             "index_permissions": [{"index_patterns": ["twin-*"], "allowed_actions": ["read"],
               "dls": "%s"}]}""".formatted("""
             {'bool': {'must_not': {'terms_set': {'hidden': {'terms': ['yes'], \
             'minimum_should_match_field': 'one'}}}}}""".replace("'", "\\\"")));
@@ -65,6 +67,18 @@ class HiddenDocumentsTest extends SecureClusterTest {
             })
     void aSearchDoesNotTellThemApart(String members) {
         assertThat(answer("twin-a", members)).isEqualTo(answer("twin-b", members));
+    }
+
+    /** A visible row overflows, unless the bounds of its zone make the key a constant. */
+    @Test
+    void sqlDoesNotTellThemApart() {
+        String query = """
+            {"query": "select case when (n * 922337203685477580) % 2 + n > 1000 then 1 else 0 end g, count(*) \
+            from `twin-a` group by g"}""";
+
+        assertThat(reader.status("POST", "/_plugins/_sql", query)).isEqualTo(400);
+        assertThat(reader.status("POST", "/_plugins/_sql", query.replace("twin-a", "twin-b")))
+                .isEqualTo(400);
     }
 
     private static String answer(String index, String members) {
