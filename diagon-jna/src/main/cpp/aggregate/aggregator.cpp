@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/cancellation.h"
 #include "base/depth_guard.h"
 #include "base/error.h"
 #include "query/scorers/window_scorer.h"
@@ -145,7 +146,10 @@ void SubAggregators::collect(std::span<const uint32_t> docs, const uint32_t* buc
     // With every level of sub-aggregations, a document may fall into more buckets.
     if (from != 0 && context_.deadline->expired()) return;
     auto part = docs.subspan(from, std::min<size_t>(kBatch, docs.size() - from));
-    for (Aggregator* aggregator : collecting_) aggregator->collect(part, buckets == nullptr ? nullptr : buckets + from);
+    for (Aggregator* aggregator : collecting_) {
+      CancellationScope::spend(part.size());
+      aggregator->collect(part, buckets == nullptr ? nullptr : buckets + from);
+    }
   }
 }
 
@@ -155,6 +159,7 @@ void SubAggregators::collect_window(const DocWindow& window) {
   std::array<uint32_t, kBatch> docs;
   bool listed = false;
   for (Aggregator* aggregator : collecting_) {
+    CancellationScope::spend(window.count);
     if (aggregator->try_collect_window(window)) continue;
     if (!listed) window.list(docs);
     listed = true;
@@ -177,6 +182,7 @@ void SubAggregators::collect_bucket(const DocWindow& window, uint32_t bucket) {
     return collect(docs, buckets.data());
   }
   for (Aggregator* aggregator : collecting_) {
+    CancellationScope::spend(window.count);
     if (aggregator->try_collect_bucket(window, bucket)) continue;
     list();
     aggregator->collect(docs, buckets.data());

@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "aggregate/aggregator.h"
+#include "base/cancellation.h"
 
 namespace diagon {
 
@@ -41,10 +42,12 @@ void order_buckets(std::vector<Candidate>& all, size_t wanted, const v1::TermsAg
       for (const Candidate& each : all) criterion.metrics.push_back(sub_aggregators.metric(each.bucket, order.path()));
     }
     criteria.push_back(std::move(criterion));
+    CancellationScope::spend(all.size());
   }
   std::vector<uint32_t> positions(all.size());
   for (uint32_t i = 0; i < positions.size(); ++i) positions[i] = i;
   auto before = [&](uint32_t a, uint32_t b) {
+    if (criteria.size() > 2) CancellationScope::spend(criteria.size());  // the usual orders stay free of it
     for (const Criterion& criterion : criteria) {
       int compared = 0;
       if (criterion.by == Criterion::kKey) {

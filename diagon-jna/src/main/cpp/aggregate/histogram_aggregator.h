@@ -11,6 +11,7 @@
 #include "aggregate/slot_counts.h"
 #include "aggregate/streaming_aggregator.h"
 #include "aggregate/values_source.h"
+#include "base/cancellation.h"
 #include "base/error.h"
 #include "columns/code_kernels.h"
 #include "columns/sorted_values.h"
@@ -359,6 +360,7 @@ class HistogramAggregator final : public StreamingAggregator {
     auto add = [&](size_t i, int64_t ordinal) {
       ValueRange range = range_of(column_->term(ordinal));
       rounding_.each_key(range, [&](int64_t key) {
+        CancellationScope::spend(1);
         if (last == i && key <= last_key) return;  // ranges are sorted by their lower bounds
         last = i;
         last_key = key;

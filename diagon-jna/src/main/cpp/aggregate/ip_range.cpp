@@ -3,6 +3,7 @@
 #include "aggregate/aggregator.h"
 #include "aggregate/fixed_buckets.h"
 #include "aggregate/values_source.h"
+#include "base/cancellation.h"
 #include "values/ip.h"
 
 namespace diagon {
@@ -41,6 +42,7 @@ class IpRangeAggregator final : public Aggregator {
     each_value(
         column_, docs,
         [&](size_t i, int64_t value) {
+          CancellationScope::spend(ordinals_.size());
           for (uint32_t range = 0; range < ordinals_.size(); ++range) {
             if (value >= ordinals_[range].first && value < ordinals_[range].second) add(i, range);
           }

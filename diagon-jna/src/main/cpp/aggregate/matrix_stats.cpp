@@ -136,7 +136,7 @@ class MatrixStatsAggregator final : public Aggregator {
       differences_[field] = values_[field][i] * n - stats.fields[field].sum;
     }
     if (stats.count == 1) return;
-    CancellationScope::check();
+    CancellationScope::spend(stats.covariances.size());
     double* covariance = stats.covariances.data();
     for (size_t row = 0; row < sources_.size(); ++row) {
       for (size_t column = row + 1; column < sources_.size(); ++column)

@@ -4,6 +4,7 @@
 #include "aggregate/aggregator.h"
 #include "aggregate/fixed_buckets.h"
 #include "aggregate/values_source.h"
+#include "base/cancellation.h"
 #include "base/error.h"
 #include "columns/code_kernels.h"
 #include "columns/sorted_values.h"
@@ -95,6 +96,7 @@ class RangeAggregator final : public Aggregator {
     auto ranges = static_cast<uint32_t>(bounds_.size());
     last_doc_.assign(ranges, SIZE_MAX);
     auto add = [&](size_t i, int64_t encoded) {
+      CancellationScope::spend(ranges);
       double value = origin_ ? distance_to(decode_point(encoded)) : source_.to_double(encoded);
       for (uint32_t r = 0; r < ranges; ++r) {
         if (!(value >= bounds_[r].from && value < bounds_[r].to) || last_doc_[r] == i) continue;

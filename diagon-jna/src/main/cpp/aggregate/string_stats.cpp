@@ -5,6 +5,7 @@
 #include "aggregate/aggregator.h"
 #include "aggregate/bucket_ords.h"
 #include "aggregate/values_source.h"
+#include "base/cancellation.h"
 #include "base/utf8.h"
 
 namespace diagon {
@@ -68,6 +69,7 @@ class StringStatsAggregator final : public Aggregator {
   };
 
   void add(uint32_t owner, std::string_view text) {
+    CancellationScope::spend(text.size());
     uint32_t length = 0;
     for (size_t at = 0; at < text.size(); ++length) {
       char32_t character;

@@ -3,6 +3,7 @@
 #include <algorithm>
 
 #include "base/error.h"
+#include "mapping/document_parser.h"
 #include "mapping/number_encoding.h"
 #include "values/geo_point.h"
 #include "values/ip.h"
@@ -78,6 +79,7 @@ ValuesSource::ValuesSource(const v1::ValueSource& requested, const QueryContext&
   const v1::Value& missing = source.missing();
   if (is_string()) {
     missing_term_ = text_of(missing);
+    if (missing_term_->size() > kMaxTermBytes) reject_argument("[missing] is longer than a term may be");
     if (field_ != nullptr) missing_term_ = field_->column_term(*missing_term_);
     if (type == v1::ValueFormat::IP) missing_term_ = ip_of(*missing_term_);
   } else if (type == v1::ValueFormat::DATE || (field_ != nullptr && field_->type == v1::DATE)) {

@@ -6,6 +6,7 @@
 #include "analysis/ascii_scan.h"
 #include "analysis/tokenizers.h"
 #include "analysis/word_break.h"
+#include "base/cancellation.h"
 #include "base/utf8.h"
 
 namespace diagon {
@@ -157,14 +158,14 @@ bool ends_ascii_word(std::string_view text, size_t at) {
 
 bool standard_tokens(std::string_view text, TokenStream& out) {
   AsciiScan scan(text);
-  for (size_t at = 0; at < text.size();) {
+  for (size_t at = 0, scanned = 0; at < text.size();) {
     const size_t found = scan.find(at);
     // The scan skips ASCII punctuation, but "#" and "*" begin a keycap if a mark follows them.
     const bool is_keycap = found > at && found < text.size() && static_cast<uint8_t>(text[found]) >= 0x80 &&
                            (text[found - 1] == '#' || text[found - 1] == '*');
     at = is_keycap ? found - 1 : found;
     if (at == text.size()) break;
-    if (!is_keycap) {
+    if (!is_keycap && at >= scanned) {
       const AsciiScan::Run run = scan.run(at);
       // A plain ASCII word needs no rules. A word that may continue, as in "3.14" or "don't", or is too long needs
       // them.
@@ -173,7 +174,9 @@ bool standard_tokens(std::string_view text, TokenStream& out) {
         at = run.end;
         continue;
       }
+      scanned = run.end;  // the rules take the whole run, so no byte of it is scanned twice
     }
+    CancellationScope::spend(kMaxTokenLength);
     const RuleMatch match = longest_match(RuleCursor(text, at));
     if (match.end > 0) out.add(text, at, match.end, match.type);
     char32_t skipped;

@@ -26,8 +26,16 @@ class CancellationScope {
   static void check() {
     if ((flag_ != nullptr && *flag_ != 0) || EventLoop::is_overdue()) throw Cancelled();
   }
+  // For an inner loop whose length the user chooses. It checks after some tens of microseconds of steps.
+  static void spend(uint64_t steps) {
+    if ((steps_ += steps) < kStepsPerCheck) return;
+    steps_ = 0;
+    check();
+  }
 
  private:
+  static constexpr uint64_t kStepsPerCheck = 1 << 14;
+  static inline thread_local uint64_t steps_ = 0;
   static inline thread_local const volatile int32_t* flag_ = nullptr;
   const volatile int32_t* outer_;
 };

@@ -1,6 +1,7 @@
 #include "base/hash.h"
 
 #include <algorithm>
+#include <random>
 
 namespace diagon {
 
@@ -33,5 +34,7 @@ uint64_t murmur3_64(std::string_view bytes) noexcept {
   h2 += h1;
   return finish_murmur3(h1) + finish_murmur3(h2);
 }
+
+const uint64_t kHashSeed = uint64_t{std::random_device()()} << 32 | std::random_device()();
 
 }  // namespace diagon

@@ -229,7 +229,7 @@ inline std::string_view TermDictionary::suffix_of(const Entry& entry, std::strin
 }
 
 TermDictionary::Place TermDictionary::locate(uint32_t ordinal) const {
-  DIAGON_ASSERT(ordinal < size());
+  if (ordinal >= size()) throw Error(ErrorCode::kInternal, "a dictionary has no such term");
   const uint8_t* block = reinterpret_cast<const uint8_t*>(terms_.data()) + blocks_[ordinal / kTermsPerBlock];
   // The term is found by a walk from the start of its block.
   constexpr size_t kLine = 64, kMaxLines = 6;

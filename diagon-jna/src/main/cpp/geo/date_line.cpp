@@ -6,6 +6,7 @@
 #include <tuple>
 #include <utility>
 
+#include "base/cancellation.h"
 #include "base/error.h"
 #include "geo/shape.h"
 
@@ -75,6 +76,7 @@ void check_holes(const std::vector<LineString>& rings, const Extent& extent) {
   std::sort(outer.begin(), outer.end(), less);
   for (size_t i = 1; i < rings.size(); ++i) {
     const LineString& hole = rings[i];
+    CancellationScope::spend(outer.size());
     auto is_shared = [&](Vertex v) { return std::binary_search(outer.begin(), outer.end(), v, less); };
     auto shared = std::find_if(hole.begin(), hole.end(), is_shared);
     if (std::any_of(shared, hole.end(), [&](Vertex v) { return v != *shared && is_shared(v); }))

@@ -4,6 +4,7 @@
 #include <cmath>
 #include <numbers>
 
+#include "base/cancellation.h"
 #include "base/error.h"
 #include "values/geo_point.h"
 
@@ -60,6 +61,7 @@ void check_area(const ShapePart& polygon) {
   if (!has_area) reject_argument("at least three non-collinear points required");
   EdgeTree area({outer}), all(polygon.lines);
   for (size_t hole = 1; hole < polygon.lines.size(); ++hole) {
+    CancellationScope::check();
     if (!area.encloses(polygon.lines[hole][0]))
       reject_argument("Illegal hole detected: [" + format_degrees(polygon.lines[hole][0].x) + ", " +
                       format_degrees(polygon.lines[hole][0].y) + "]");
@@ -69,6 +71,7 @@ void check_area(const ShapePart& polygon) {
   for (const LineString& ring : polygon.lines) {
     for (size_t i = 1; i < ring.size() && comparisons > 0; ++i) {
       Edge edge{ring[i - 1], ring[i]};
+      CancellationScope::check();
       Extent extent = edge.extent();
       bool crosses = false;
       all.any(extent.south, extent.north, [&](const Edge& other) {

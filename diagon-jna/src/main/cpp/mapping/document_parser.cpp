@@ -7,6 +7,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/cancellation.h"
 #include "base/depth_guard.h"
 #include "base/error.h"
 #include "base/feature_level.h"
@@ -43,7 +44,9 @@ class DocumentWalker {
 
   // `path` has its old value again when this returns. `known` is the object at the path, or null.
   void object(const simdjson::dom::object& value, std::string& path, size_t depth, const ObjectDef* known = nullptr) {
+    const DepthGuard guard("the document");
     if (depth > options_.limits.depth) throw too_deep("field");
+    CancellationScope::spend(value.size() + 1);
     if (!options_.acknowledged) reject_duplicate_names(value);
     for (auto [key, child] : value) {
       size_t length = path.size();
@@ -412,6 +415,13 @@ class DocumentWalker {
   }
 
   void copy(const std::string& target, const element& value) {
+    // A copied object may reach fields with their own copy_to, also the same one again.
+    if (std::exchange(is_copying_, true)) return;
+    const struct End {
+      bool& is_copying;
+      ~End() { is_copying = false; }
+    } end{is_copying_};
+    CancellationScope::spend(target.size());
     const FieldDef* field = schema_.find(target);
     if (field != nullptr && field->name == target) {
       with_multi_fields(*field, value);
@@ -480,7 +490,7 @@ class DocumentWalker {
   std::vector<std::string_view> names_;  // of one object
   size_t nested_documents_ = 0;
   size_t timestamps_ = 0;  // values in the timestamp field
-  bool has_join_value_ = false;
+  bool has_join_value_ = false, is_copying_ = false;
   int next_query_ = 0;  // in options_.percolator_queries
 };
 

@@ -179,7 +179,8 @@ std::shared_ptr<const Schema> with_fields(const Schema& schema, const v1::IndexM
   mapping.set_version(mapping.version() + 1);
   auto extended = std::make_shared<const Schema>(std::move(mapping), schema.shared_analyzers());
   for (const std::string& name : extended->repeated_names()) {
-    if (!schema.repeated_names().contains(name)) fail_mapping_conflict(name);
+    if (!schema.repeated_names().contains(name))
+      throw Error(ErrorCode::kMapperParsing, "Field [" + name + "] is defined more than once");
   }
   return extended;
 }

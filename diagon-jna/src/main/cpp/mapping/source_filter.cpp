@@ -107,7 +107,7 @@ class SourceFiltering::Filter {
       const uint64_t steps = path_.size() * (includes_.steps_per_char() + excludes_.steps_per_char());
       if (steps > steps_left_) reject_argument("the patterns of [_source] are too many or too long for the document");
       steps_left_ -= steps;
-      if (steps_left_ >> 20 != (steps_left_ + steps) >> 20) CancellationScope::check();
+      CancellationScope::spend(steps);
       const bool is_included = included || includes_.matches(path_);
       if ((is_included || value.is_object() || value.is_array()) && !excludes_.matches(path_)) {
         const size_t before = out_.size();

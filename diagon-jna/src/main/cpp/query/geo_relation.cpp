@@ -1,4 +1,5 @@
 #include "query/geo_relation.h"
+#include "base/cancellation.h"
 
 #include <algorithm>
 #include <cmath>
@@ -12,6 +13,7 @@ using Part = StoredShape::Part;
 template <typename F>
 bool any_edge(const StoredShape& shape, const Part& part, F&& f) {
   const std::vector<Vertex>& vertices = shape.vertices();
+  CancellationScope::spend(part.end - part.begin);
   for (size_t i = part.begin + 1; i < part.end; ++i) {
     if (f(Edge{vertices[i - 1], vertices[i]})) return true;
   }
@@ -20,6 +22,7 @@ bool any_edge(const StoredShape& shape, const Part& part, F&& f) {
 
 template <typename F>
 bool any_vertex(const StoredShape& shape, const Part& part, F&& f) {
+  CancellationScope::spend(part.end - part.begin);
   return std::any_of(shape.vertices().begin() + static_cast<ptrdiff_t>(part.begin),
                      shape.vertices().begin() + static_cast<ptrdiff_t>(part.end), f);
 }
@@ -156,7 +159,10 @@ bool intersects(const StoredShape& shape, const Region& region) {
 
 bool is_within(const StoredShape& shape, const std::vector<Region>& regions) {
   const auto& parts = shape.parts();
-  auto has = [&regions](auto&& condition) { return std::any_of(regions.begin(), regions.end(), condition); };
+  auto has = [&regions](auto&& condition) {
+    CancellationScope::spend(regions.size());
+    return std::any_of(regions.begin(), regions.end(), condition);
+  };
   for (size_t i = 0; i < parts.size(); ++i) {
     const Part& part = parts[i];
     bool within = true;

@@ -3,6 +3,7 @@
 #include <limits>
 #include <vector>
 
+#include "base/cancellation.h"
 #include "geo/origin.h"
 #include "search/field_comparator.h"
 #include "search/sort_values.h"
@@ -55,6 +56,7 @@ class DistanceComparator final : public FieldComparator {
       const auto meters = order_.is_plane_ ? plane_distance_meters : distance_meters;
       auto add = [&](int64_t point) {
         if (near_ && !near_->contains(point)) return;
+        CancellationScope::spend(order_.origins_.size());
         for (const GeoOrigin& origin : order_.origins_)
           distances.push_back(meters(origin.point(), decode_point(point)) / order_.unit_);
       };

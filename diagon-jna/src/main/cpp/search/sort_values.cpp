@@ -87,13 +87,15 @@ NestedSelector NestedSort::selector(size_t segment) const {
 }
 
 SortValues::SortValues(const QueryContext& context, const v1::SortField& sort, const FieldDef& field)
-    : context_(context), field_(field.name) {
+    : context_(context), field_(field.name), kind_(field.column_kind()) {
   if (sort.has_nested() && context.schema().find(field.name) != nullptr) nested_.emplace(context, sort.nested());
 }
 
 const Column* SortValues::column(size_t segment) const {
   const QueryContext* documents = nested_ ? nested_->context() : &context_;
-  return documents == nullptr ? nullptr : documents->snapshot.segment(segment).column(field_);
+  const Column* found = documents == nullptr ? nullptr : documents->snapshot.segment(segment).column(field_);
+  // The request chooses the type of an unmapped name, and some columns are in no mapping.
+  return found != nullptr && found->kind == kind_ ? found : nullptr;
 }
 
 std::unique_ptr<const NestedValues> SortValues::nested(size_t segment) const {

@@ -93,6 +93,7 @@ class SortValues {
  private:
   const QueryContext& context_;
   const std::string field_;
+  const Column::Kind kind_;
   std::optional<NestedSort> nested_;
 };
 

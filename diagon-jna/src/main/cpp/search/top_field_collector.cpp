@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <numeric>
 
+#include "base/cancellation.h"
 #include "query/scorer.h"
 
 namespace diagon {
@@ -201,6 +202,7 @@ void TopFieldCollector::collect(std::span<const uint32_t> docs, const double* sc
   for (size_t begin = 0, size; begin < docs.size(); begin += size) {
     // The first step is small, so that keys that are slow to compute soon have a bound. Scripts need large ones.
     size = collected_end_ == 0 ? 256 : 1024;
+    CancellationScope::check();
     const int64_t max_key = owners == nullptr ? competitive_keys().greatest : INT64_MAX;
     if (owners == nullptr) segment_keys_[0]->set_max_key(max_key);
     DIAGON_ASSERT(owners == nullptr || after_.empty());  // so all documents stay, in the places of their owners

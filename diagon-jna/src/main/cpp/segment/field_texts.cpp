@@ -3,6 +3,7 @@
 #include <charconv>
 
 #include "base/error.h"
+#include "base/event_loop.h"
 #include "segment/stored_fields.h"
 
 namespace diagon {
@@ -81,6 +82,7 @@ bool FieldTexts::read_places(uint32_t doc) {
   }
   if (!last_->second) return false;
   std::string_view record = records_->record(doc);
+  EventLoop::leave_if_large(record.size());
   if (is_in_object_ && has_array_of_objects(record)) return false;  // the shape lacks the names in them
   size_t next = 0;
   for (const auto& [column, index, is_string] : *last_->second) {
@@ -100,6 +102,7 @@ void FieldTexts::add_json(std::string_view json, bool is_string) {
 }
 
 void FieldTexts::parse(std::string_view source) {
+  EventLoop::leave_if_large(source.size());
   ParseOptions options{{SIZE_MAX, SIZE_MAX}};
   options.acknowledged = options.leave_unmapped = true;
   options.only_field = &field_;

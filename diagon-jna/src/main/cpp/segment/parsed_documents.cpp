@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "base/allocation_guard.h"
+#include "base/cancellation.h"
 #include "base/error.h"
 #include "base/feature_level.h"
 #include "geo/stored_shape.h"
@@ -166,6 +167,8 @@ class ParsedDocuments::Builder final : public FieldSink {
     ignored_.insert(field.name);
   }
   void begin_nested(const NestedDef& nested) override {
+    const NestedDef* around = current_ == 0 ? nullptr : nested_of(current_).definition;
+    if (around != nested.outer) reject_argument("a nested object is outside of its parent [" + nested.path + "]");
     out_.nested_.push_back({&nested, current_});
     current_ = static_cast<uint32_t>(out_.nested_.size() - first_nested_);
   }
@@ -253,6 +256,7 @@ class ParsedDocuments::Builder final : public FieldSink {
       const bool is_kept = !value.field->is_text() || value.field->indexed || value.field->stored || acknowledged_;
       return value.document == document && value.field->name == context.path() && is_kept;
     };
+    CancellationScope::spend(own_values().size() + texts_.size());
     for (const Value& value : own_values()) {
       if (!is_source(value)) continue;
       if (value.kind == Value::Kind::kTerm) contexts.push_back(first + std::string(out_.bytes(value.range)));

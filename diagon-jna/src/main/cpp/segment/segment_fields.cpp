@@ -142,7 +142,7 @@ NestedDocuments::NestedDocuments(std::string its_path, std::shared_ptr<const Sec
 
 std::span<const uint32_t> NestedDocuments::parents() const {
   const std::span all(reinterpret_cast<const uint32_t*>(parents_.data()), fields.max_doc());
-  if (parents_.is_trusted() || state_->are_parents_checked) return all;
+  if (state_->are_parents_checked) return all;
   parents_.keep();
   if (!std::ranges::is_sorted(all) || (!all.empty() && all.back() >= parent_count_))
     fail_corrupt("nested documents have no valid parents [" + path + "]");

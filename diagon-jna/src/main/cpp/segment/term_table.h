@@ -8,6 +8,7 @@
 #include <memory>
 #include <string_view>
 #include <vector>
+#include "base/hash.h"
 
 namespace diagon {
 
@@ -52,10 +53,9 @@ class TermKey {
   }
 
   uint32_t hash() const noexcept {
-    if (!is_whole()) return static_cast<uint32_t>(XXH3_64bits(text().data(), size()));
+    if (!is_whole()) return static_cast<uint32_t>(XXH3_64bits_withSeed(text().data(), size(), kHashSeed));
     // The same mixing function as in wyhash: the halves of a 128-bit product.
-    unsigned __int128 product =
-        static_cast<unsigned __int128>(first_ ^ 0x9E3779B97F4A7C15u) * (second_ ^ 0xC2B2AE3D27D4EB4Fu);
+    unsigned __int128 product = static_cast<unsigned __int128>(first_ ^ kHashSeed) * (second_ ^ 0xC2B2AE3D27D4EB4Fu);
     return static_cast<uint32_t>(static_cast<uint64_t>(product) ^ static_cast<uint64_t>(product >> 64));
   }
 

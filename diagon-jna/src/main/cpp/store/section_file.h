@@ -10,6 +10,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/cancellation.h"
 #include "base/error.h"
 #include "base/memory.h"
 #include "store/file_writer.h"
@@ -75,6 +76,7 @@ class SectionWriter {
   void end();
   // Fails if the merge that writes the file was stopped. For work that writes nothing for a long time.
   void check_stopped() const {
+    CancellationScope::check();
     if (file_ != nullptr) file_->check_stopped();
   }
   // Returns a buffer for data that grows while another section is written. It is in memory if this writer writes to

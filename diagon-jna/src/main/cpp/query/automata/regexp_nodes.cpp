@@ -27,7 +27,7 @@ RegexpNodes::RegexpNodes(MemoryBudget* memory) : memory_(memory) {
 void RegexpNodes::work(uint64_t steps) {
   work_ += steps;
   if (work_ > max_work_) give_up();
-  if (work_ / 4096 != (work_ - steps) / 4096) CancellationScope::check();
+  CancellationScope::spend(steps);
 }
 
 void RegexpNodes::give_up() const {

@@ -1,5 +1,6 @@
 #include "query/automata/wildcard.h"
 
+#include <algorithm>
 #include "base/cancellation.h"
 #include "query/automata/automaton_pattern.h"
 
@@ -57,6 +58,8 @@ class WildcardAutomaton {
 };
 
 PatternPtr pattern_of_units(std::u32string units, bool folds) {
+  auto are_stars = [](char32_t a, char32_t b) { return a == kAnySequence && b == kAnySequence; };
+  units.erase(std::unique(units.begin(), units.end(), are_stars), units.end());
   std::vector<Substrings> runs{{""}};
   for (char32_t unit : units) {
     if (unit < kAnyOne && unit != 0xFFFD)

@@ -1,4 +1,5 @@
 #include "query/scorers/point_scorer.h"
+#include "base/cancellation.h"
 
 namespace diagon {
 namespace {
@@ -27,6 +28,7 @@ class PointScorer final : public ColumnScorer {
     return region_.box.contains(point) && (!region_.contains || region_.contains(decode_point(point)));
   }
   void accept(std::span<const uint64_t> codes, uint8_t* flags) override {
+    CancellationScope::check();
     for (uint64_t code : codes) *flags++ = has(column().value_of(code));
   }
   bool look_up(DocSet& docs) override {

@@ -141,6 +141,7 @@ std::vector<Fragment> split_at_values(std::vector<Fragment> fragments, const std
   std::vector<Fragment> parts;
   for (Fragment& fragment : fragments) {
     for (const Range& value : values) {
+      CancellationScope::spend(fragment.phrases.size() + 1);
       if (value.end <= fragment.range.start || value.start >= fragment.range.end) continue;
       Fragment part{{std::max(fragment.range.start, value.start), std::min(fragment.range.end, value.end + 1)}, {}};
       for (const Phrase& phrase : fragment.phrases) {
@@ -184,7 +185,7 @@ class FragmentEnds {
 
  private:
   bool is_boundary(uint32_t offset) const {
-    CancellationScope::check();
+    CancellationScope::spend(options_.boundary_chars.size() + 1);
     char32_t c;
     decode_utf8(text_, lengths_.byte_at(offset), c);
     return options_.boundary_chars.find(c) != std::u32string::npos;

@@ -138,7 +138,7 @@ std::string blank_other_words(std::string_view text, const NativeChain& chain,
 }  // namespace
 
 bool TermMatches::at(uint32_t position) const {
-  if (!anywhere) CancellationScope::check();
+  CancellationScope::spend(spans.size());
   return anywhere || std::any_of(spans.begin(), spans.end(), [&](const PositionSpan& span) {
            return position >= span.first && position <= span.last;
          });

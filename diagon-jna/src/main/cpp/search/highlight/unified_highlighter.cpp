@@ -8,6 +8,7 @@
 
 #include "analysis/analyzer.h"
 #include "analysis/text_boundaries.h"
+#include "base/cancellation.h"
 #include "base/utf8.h"
 #include "search/highlight/passage_bounds.h"
 #include "search/highlight/term_matches.h"
@@ -105,6 +106,7 @@ float passage_score(const Passage& passage, uint32_t total_length) {
   constexpr float kK1 = 1.2f, kB = 0.75f, kAverageLength = 87;
   std::vector<std::pair<TokenMatch, int>> counts;  // in the order of the text, which decides how the sum is rounded
   for (const TokenMatch& match : passage.matches) {
+    CancellationScope::spend(counts.size());
     auto counted =
         std::find_if(counts.begin(), counts.end(), [&](const auto& c) { return c.first.term == match.term; });
     if (counted == counts.end())
@@ -132,6 +134,7 @@ class BestPassages {
   void add(Passage&& passage) {
     best_.push_back(std::move(passage));
     if (best_.size() <= limit_) return;
+    CancellationScope::spend(limit_);
     best_.erase(std::min_element(best_.begin(), best_.end(), [](const Passage& a, const Passage& b) {
       return std::pair(a.score, a.offset) < std::pair(b.score, b.offset);
     }));

@@ -7,6 +7,7 @@
 #include <tuple>
 #include <vector>
 
+#include "base/cancellation.h"
 #include "base/error.h"
 #include "mapping/completion.h"
 #include "postings/inverted_reader.h"
@@ -51,6 +52,7 @@ class TopSuggestions {
   }
 
   void add(Suggestion suggestion) {
+    CancellationScope::spend(best_.size());
     auto replaces = [&](const Suggestion& known) {
       return known.doc == suggestion.doc || (skip_duplicates_ && known.input == suggestion.input);
     };

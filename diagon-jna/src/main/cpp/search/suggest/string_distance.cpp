@@ -5,6 +5,7 @@
 #include <string>
 #include <vector>
 
+#include "base/cancellation.h"
 #include "base/utf8.h"
 
 namespace diagon {
@@ -27,6 +28,7 @@ float edit_cost(size_t a, size_t b, Change&& change) {
   std::vector<float> previous(a + 1), row(a + 1);
   for (size_t i = 0; i <= a; ++i) previous[i] = static_cast<float>(i);
   for (size_t j = 1; j <= b; ++j) {
+    CancellationScope::spend(a);
     row[0] = static_cast<float>(j);
     for (size_t i = 1; i <= a; ++i)
       row[i] = std::min({row[i - 1] + 1, previous[i] + 1, previous[i - 1] + change(i - 1, j - 1)});
@@ -58,6 +60,7 @@ float jaro_winkler(const std::u32string& a, const std::u32string& b) {
   std::u32string matches;  // in the order of the shorter text
   std::vector<bool> used(longer.size());
   for (size_t i = 0; i < shorter.size(); ++i) {
+    CancellationScope::spend(range);
     size_t end = std::min(i + range + 1, longer.size());
     for (size_t at = i - std::min(i, range); at < end; ++at) {
       if (used[at] || shorter[i] != longer[at]) continue;

@@ -114,4 +114,42 @@ class OddSourceTest extends SharedClusterTest {
                "aggs": {"h": {"top_hits": {}}}}}}""").at("/aggregations/w/buckets"))
                 .anySatisfy(bucket -> assertThat(bucket.at("/h/hits/hits")).hasSize(1));
     }
+
+    @Test
+    void aSortByAnUnmappedNameReadsNoColumnOfAnotherType() {
+        rest.put("/counted/_doc/1?refresh", "{\"_doc_count\": 1000000}");
+
+        assertThat(rest.search("counted", "{\"sort\": {\"_doc_count\": {\"unmapped_type\": \"keyword\"}}}")
+                        .at("/hits/hits"))
+                .hasSize(1);
+    }
+
+    @Test
+    void aCopiedObjectIsNotCopiedAgain() {
+        create("""
+            {"disable_objects": true, "dynamic": false,
+             "properties": {"t.x": {"type": "geo_point", "ignore_malformed": true, "copy_to": ["t", "t"]}}}""");
+
+        rest.put("/odd/_doc/1", "{\"t.x\": " + "{\"x\": ".repeat(60) + "1" + "}".repeat(61));
+    }
+
+    @Test
+    void aPercolatedObjectStaysInItsNestedParent() {
+        create("""
+            {"dynamic_templates": [{"x": {"path_match": "o",
+               "mapping": {"type": "nested", "disable_objects": true, "properties": {"t.n": {"type": "nested"}}}}}],
+             "properties": {"q": {"type": "percolator"},
+               "g": {"type": "geo_point", "ignore_malformed": true, "copy_to": "o.t"}}}""");
+
+        assertBadRequest("POST", "/odd/_search", """
+            {"query": {"percolate": {"field": "q", "documents": [{"o": {}}, {"g": {"n": {}}}]}}}""", "parent");
+    }
+
+    @Test
+    void yamlMayHaveAnEmojiAtTheEndOfABuffer() {
+        String text = "x😀".repeat(5000);
+        rest.send("PUT", "/emoji/_doc/1", "a: " + text, "Content-Type", "application/yaml");
+
+        assertThat(rest.get("/emoji/_source/1").get("a").asString()).isEqualTo(text);
+    }
 }
