@@ -21,7 +21,8 @@ public final class TextCaller {
         return !MUST_NOT_WAIT.isBound();
     }
 
-    static void requireMayWait() {
+    /** Throws WORKER_THREAD_REQUIRED within {@link #withoutWaiting}. */
+    public static void requireMayWait() {
         if (!mayWait()) {
             throw new SearchException(ErrorCode.WORKER_THREAD_REQUIRED, "");
         }

@@ -175,6 +175,9 @@ public final class TextLibrary {
     }
 
     private static void parse(TextRequest.Date date, TextResponse.Builder response) {
+        if (!DateFormat.isCached(date.getFormat(), date.getLocale())) {
+            TextCaller.requireMayWait();
+        }
         DateFormat format = DateFormat.of(date.getFormat(), date.getLocale());
         if (format.hasZoneNames()) {
             TextCaller.requireMayWait();

@@ -52,7 +52,11 @@ public final class DateFormat {
     /** Such a name counts like so many characters in the cache. */
     private static final int ZONE_NAME_LENGTH = 250;
 
-    private record Key(String patterns, String locale) {}
+    private record Key(String patterns, String locale) {
+        Key {
+            patterns = patterns.isEmpty() ? DEFAULT : patterns;
+        }
+    }
 
     private static final Map<Key, DateFormat> CACHE = new ConcurrentHashMap<>();
     private static final AtomicInteger CACHED_LENGTH = new AtomicInteger();
@@ -99,6 +103,11 @@ public final class DateFormat {
         return zoneNames > 0;
     }
 
+    /** Whether {@link #of(String, String)} returns at once. A new format may take a millisecond. */
+    public static boolean isCached(String patterns, String locale) {
+        return CACHE.containsKey(new Key(patterns, locale));
+    }
+
     /** @param patterns empty: the default of date fields */
     public static DateFormat of(String patterns) {
         return of(patterns, "");
@@ -109,7 +118,7 @@ public final class DateFormat {
      * @throws SearchException ILLEGAL_ARGUMENT if a format or the locale is invalid
      */
     public static DateFormat of(String patterns, String locale) {
-        Key key = new Key(patterns.isEmpty() ? DEFAULT : patterns, locale);
+        Key key = new Key(patterns, locale);
         DateFormat format = CACHE.get(key);
         if (format == null) {
             RequestScope.current().spend((long) key.patterns.length() << 10);

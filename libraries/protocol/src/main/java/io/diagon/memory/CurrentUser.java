@@ -1,5 +1,6 @@
 package io.diagon.memory;
 
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Supplier;
@@ -42,5 +43,13 @@ public final class CurrentUser {
     /** Runs each task on a new thread that may block, for the user and the request that have submitted it. */
     public static ExecutorService threadPerTask() {
         return Executors.newThreadPerTaskExecutor(task -> RequestScope.current().newThread(bound(task)));
+    }
+
+    /**
+     * For the node's own work on the shards of an owner. The tasks wait in the queue of that user, and run without one,
+     * because no limit of a user may refuse them.
+     */
+    public static Executor inQueueOf(String owner, Executor pool) {
+        return task -> run(owner, () -> pool.execute(() -> run(FairShare.NO_USER, task)));
     }
 }

@@ -219,6 +219,15 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
     }
 
     @Override
+    public void onLogged() {
+        if (definitionBytes > 0) {
+            applied = applied.stream()
+                    .map(operation -> operation.toBuilder().clearDefinition().build())
+                    .toList();
+        }
+    }
+
+    @Override
     public void requireAllApplied(long logged) {
         long last = broken
                 ? engine.stats().getMaxSeqNo()
@@ -392,7 +401,11 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
         shard.counters().delete.begin(deletes);
         shard.counters().index.begin(batch.size() - deletes);
         try {
-            written = writes.write(shard.id(), engine, request(withoutPrepared(positions, batch)), this::call);
+            written = writes.write(
+                    shard.id(),
+                    mapping -> pool.run(() -> engine.applyMapping(mapping)),
+                    request(withoutPrepared(positions, batch)),
+                    this::call);
         } finally {
             shard.counters().delete.end(deletes);
             shard.counters().index.end(batch.size() - deletes);

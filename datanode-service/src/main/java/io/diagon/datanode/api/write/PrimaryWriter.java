@@ -202,9 +202,11 @@ public final class PrimaryWriter {
                 yield true;
             }
             case WAIT_FOR -> {
-                boolean forced = maintenance.awaitRefresh(timeoutMillis);
+                if (!maintenance.awaitRefresh(timeoutMillis)) {
+                    yield refresh(maintenance, group, RefreshPolicy.IMMEDIATE, timeoutMillis);
+                }
                 group.views().awaitCopies(timeoutMillis);
-                yield forced;
+                yield false;
             }
         };
     }

@@ -15,6 +15,8 @@ import io.diagon.datanode.storage.shard.ShardStore;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.membership.LeaderClient;
+import io.diagon.memory.CurrentUser;
+import io.diagon.memory.FairShare;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.shard.ShardRecord;
 import io.diagon.settings.IndexSettings;
@@ -311,9 +313,13 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
     }
 
     private void inBackground(ShardKey key, Executor threads, Runnable work) {
+        String owner = state.current()
+                .indexByUuid(key.indexUuid())
+                .map(IndexMetadata::getOwner)
+                .orElse(FairShare.NO_USER);
         busy.add(key);
         try {
-            threads.execute(() -> {
+            CurrentUser.inQueueOf(owner, threads).execute(() -> {
                 try {
                     work.run();
                 } catch (RuntimeException e) {

@@ -175,6 +175,9 @@ public final class PrimaryGroup {
          * @param logged the last sequence number in the log
          */
         void requireAllApplied(long logged);
+
+        /** The log has the operations. The batch may now wait for long, so it frees their definitions. */
+        default void onLogged() {}
     }
 
     /**
@@ -221,6 +224,7 @@ public final class PrimaryGroup {
                 batch.run();
             } finally {
                 position = log(batch);
+                batch.onLogged();
                 shard.maintenance().written();
                 shard.replicationState().logged(lastSeqNo(batch));
                 signalSenders();

@@ -18,6 +18,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
@@ -46,7 +47,10 @@ public final class DynamicMappingWriter {
      * @throws SearchException if the first call fails, or the engine is unusable
      */
     public List<WriteResult> write(
-            ShardId shard, ShardEngine engine, WriteBatch batch, Function<WriteBatch, WriteBatchResult> write) {
+            ShardId shard,
+            Consumer<IndexMapping> applyMapping,
+            WriteBatch batch,
+            Function<WriteBatch, WriteBatchResult> write) {
         int count = batch.getOperationsCount();
         List<WriteResult> results = new ArrayList<>(count);
         boolean refused = false;
@@ -79,7 +83,7 @@ public final class DynamicMappingWriter {
                     proposed.clear();
                 }
                 try {
-                    propose(shard, engine, part.getMappingUpdate(), proposed);
+                    applyMapping.accept(propose(shard, part.getMappingUpdate(), proposed));
                 } catch (SearchException e) {
                     if (e.code().retryable()) {
                         failRest(results, count, e.toFailure());
@@ -124,7 +128,7 @@ public final class DynamicMappingWriter {
                 .setNowMillis(System.currentTimeMillis())
                 .build();
         List<WriteOperation> logged = new ArrayList<>(operations.size());
-        for (WriteResult result : write(shard.id(), engine, batch, write)) {
+        for (WriteResult result : write(shard.id(), engine::applyMapping, batch, write)) {
             if (result.hasFailure()) {
                 throw new SearchException(result.getFailure());
             }
@@ -152,17 +156,17 @@ public final class DynamicMappingWriter {
     }
 
     /**
-     * Adds the fields to the mapping. Fails if the engine still lacks a field that was already proposed for the same
+     * Returns the extended mapping. Fails if the engine still lacks a field that was already proposed for the same
      * document: asking again would never end.
      *
      * @param proposed full names of the fields that were proposed for this document; kept for the next call
      */
-    private void propose(ShardId shard, ShardEngine engine, IndexMapping needed, Set<String> proposed) {
+    private IndexMapping propose(ShardId shard, IndexMapping needed, Set<String> proposed) {
         if (needed.getSerializedSize() == 0) { // the engine's caller has not parsed it
             throw SearchException.invalid("the new fields of the document are too many or too large");
         }
         addNames(needed.getPropertiesList(), "", proposed);
-        engine.applyMapping(mappings.apply(shard, needed));
+        return mappings.apply(shard, needed);
     }
 
     private static void addNames(List<FieldMapping> fields, String prefix, Set<String> names) {

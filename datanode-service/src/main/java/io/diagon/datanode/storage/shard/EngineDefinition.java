@@ -14,11 +14,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes the analysis and the mapping of the cluster state to the engine of a shard. New analyzers need the worker.
- * Another thread waits for it, so the node goes on applying cluster states. Thread-safe.
+ * Passes the analysis and the mapping of the cluster state to the engine of a shard. New analyzers need the worker,
+ * and large mappings take long. Another thread applies these, so the node goes on applying cluster states. Thread-safe.
  */
 final class EngineDefinition {
     private static final Logger LOG = LoggerFactory.getLogger(EngineDefinition.class);
+
+    /** Of the definitions of all shards. They compile within some tens of milliseconds. */
+    private static final int SMALL_INDEX_BYTES = 256 << 10;
 
     /** The owners of indices take turns. Each shard has one task at most. */
     private static final FairExecutor BACKGROUND = new FairExecutor(
@@ -106,6 +109,9 @@ final class EngineDefinition {
         if (open != null
                 && !isClosed
                 && (version > lifecycle.mappingVersion() || !ShardSettings.haveSameEngineMapping(next, applied))) {
+            if ((long) next.getSerializedSize() * next.getNumberOfShards() > SMALL_INDEX_BYTES) {
+                TextCaller.requireMayWait();
+            }
             if (!next.getAnalysis().equals(appliedAnalysis)) {
                 open.engine().applyAnalysis(next.getAnalysis()); // first, because the mapping may need it
                 appliedAnalysis = next.getAnalysis();

@@ -4,12 +4,14 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.datanode.base.admission.ThreadPools;
 import io.diagon.datanode.base.admission.WorkerPool;
 import io.diagon.error.SearchException;
+import io.diagon.memory.CurrentUser;
 import io.diagon.settings.ShardRuleSettings;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -162,8 +164,9 @@ public final class MaintenanceScheduler {
         }
         long changes = shard.maintenance().changes();
         task.isRunning = true;
+        Executor threads = CurrentUser.inQueueOf(shard.index().getOwner(), poolOf(kind)::execute);
         try {
-            poolOf(kind).execute(() -> {
+            threads.execute(() -> {
                 try {
                     work.run();
                     task.changes = changes;

@@ -125,16 +125,12 @@ public final class ShardMaintenance {
     }
 
     /**
-     * Waits for a refresh that makes everything written before the call searchable. Forces a refresh if too many writes
-     * are waiting, or none comes in time. Returns whether it was forced.
+     * Waits for a refresh that makes everything written before the call searchable. Returns false if too many writes
+     * are waiting, or none comes in time. The caller then forces one.
      */
     public boolean awaitRefresh(long timeoutMillis) {
         Future<Void> listener = shard.refreshListeners().add(shard.settings().maxRefreshListeners());
-        if (listener == null || finishing || !completes(listener, timeoutMillis)) {
-            refresh();
-            return true;
-        }
-        return false;
+        return listener != null && !finishing && completes(listener, timeoutMillis);
     }
 
     private static boolean completes(Future<Void> listener, long timeoutMillis) {

@@ -76,7 +76,7 @@ class DynamicMappingWriterTest {
         for (String id : ids) {
             batch.addOperations(WriteOperation.newBuilder().setId(id));
         }
-        return writes.write(ShardId.getDefaultInstance(), new FakeEngine(), batch.build(), this::engine);
+        return writes.write(ShardId.getDefaultInstance(), _ -> {}, batch.build(), this::engine);
     }
 
     private WriteBatchResult engine(WriteBatch batch) {

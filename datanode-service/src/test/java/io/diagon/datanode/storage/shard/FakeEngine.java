@@ -7,7 +7,6 @@ import io.diagon.engine.EngineSearcher;
 import io.diagon.engine.EngineView;
 import io.diagon.engine.ShardEngine;
 import io.diagon.engine.ViewTransfer;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.mapping.IndexMapping;
@@ -182,8 +181,8 @@ public final class FakeEngine implements ShardEngine {
         @Override
         public ByteString search(ByteString request, int ordinal, long timeoutMillis, Cancellation cancellation) {
             searches.incrementAndGet();
-            if (refusesEventLoops && !TextCaller.mayWait()) {
-                throw new SearchException(ErrorCode.WORKER_THREAD_REQUIRED, "");
+            if (refusesEventLoops) {
+                TextCaller.requireMayWait();
             }
             entered.countDown();
             try {

@@ -14,11 +14,11 @@ import org.junit.jupiter.api.io.TempDir;
 class ShardMaintenanceTest {
     @Test
     @Timeout(value = 1, unit = TimeUnit.MINUTES)
-    void waitAfterTheLastCommitForcesARefresh(@TempDir Path data) {
+    void noWriteWaitsForARefreshAfterTheLastCommit(@TempDir Path data) {
         IndexShard shard = OpenShards.open(data, OpenShards.id(0), new FakeEngine());
         ShardMaintenance maintenance = shard.openedCopy().maintenance();
         maintenance.finish();
-        assertThat(maintenance.awaitRefresh(TimeUnit.HOURS.toMillis(1))).isTrue();
+        assertThat(maintenance.awaitRefresh(TimeUnit.HOURS.toMillis(1))).isFalse();
         shard.close(false);
     }
 
