@@ -156,14 +156,13 @@ public record StateSize(long bytes, long openCopies, long shardBytes, long codeB
         return new StateSize(-bytes, -openCopies, -shardBytes, -codeBytes);
     }
 
-    /** An engine also gets the names of the aliases, and the default fields as a list. */
+    /** An engine also gets the names of the aliases, and settings as lists. */
     private static long definitionOfEngine(IndexMetadata index) {
-        String defaultFields = index.getSettingsOrDefault(IndexSettings.DEFAULT_FIELDS.name(), "");
         return heapOf(index.getMapping())
                 + heapOf(index.getAnalysis())
                 + Stream.concat(
                                 index.getAliasesMap().keySet().stream(),
-                                Splitter.on(',').splitToStream(defaultFields))
+                                index.getSettingsMap().values().stream().flatMap(Splitter.on(',')::splitToStream))
                         .mapToLong(name -> MessageHeap.OBJECT_BYTES + name.length())
                         .sum();
     }

@@ -7,8 +7,11 @@ import io.diagon.protocol.cluster.ShardRouting;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** The routing, primary terms and in-sync sets of one index while an allocation round changes them. */
 final class MutableIndexRouting {
@@ -17,6 +20,9 @@ final class MutableIndexRouting {
     private final ShardCounts counts;
     private final IndexMetadata.Builder metadata;
     private List<ShardRouting> shards;
+    /** Null after a change. */
+    private @Nullable Map<Integer, List<ShardRouting>> byNumber;
+
     private boolean reverted;
 
     MutableIndexRouting(IndexMetadata index, List<ShardRouting> shards, ShardCounts counts) {
@@ -43,7 +49,10 @@ final class MutableIndexRouting {
     }
 
     Stream<ShardRouting> copies(int number) {
-        return shards.stream().filter(copy -> copy.getShard() == number);
+        if (byNumber == null) {
+            byNumber = shards.stream().collect(Collectors.groupingBy(ShardRouting::getShard));
+        }
+        return byNumber.getOrDefault(number, List.of()).stream();
     }
 
     ShardRouting primary(int number) {
@@ -61,6 +70,7 @@ final class MutableIndexRouting {
 
     void replace(ShardRouting copy, ShardRouting after) {
         shards.set(shards.indexOf(copy), after);
+        byNumber = null;
         counts.remove(uuid(), copy);
         counts.add(uuid(), after);
     }
@@ -68,6 +78,7 @@ final class MutableIndexRouting {
     void replaceAll(List<ShardRouting> after) {
         shards.forEach(copy -> counts.remove(uuid(), copy));
         shards = new ArrayList<>(after);
+        byNumber = null;
         shards.forEach(copy -> counts.add(uuid(), copy));
     }
 

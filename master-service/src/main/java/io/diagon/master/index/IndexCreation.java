@@ -40,6 +40,8 @@ import org.jspecify.annotations.Nullable;
 
 /** Decides the creation and deletion of indices. */
 public final class IndexCreation {
+    /** Each refresh and each merge holds a key of each field for all its documents. */
+    private static final int MAX_SORT_FIELDS = 32;
 
     private IndexCreation() {}
 
@@ -255,7 +257,11 @@ public final class IndexCreation {
 
     /** Sort fields must be mapped when the index is created, and must have sortable doc values. */
     private static void checkSort(Map<String, String> settings, IndexMapping mapping) {
-        for (IndexSortField sort : IndexSortSettings.parse(settings)) {
+        List<IndexSortField> fields = IndexSortSettings.parse(settings);
+        if (fields.size() > MAX_SORT_FIELDS) {
+            throw invalid("an index may be sorted by at most [" + MAX_SORT_FIELDS + "] fields");
+        }
+        for (IndexSortField sort : fields) {
             FieldMapping field = findField(mapping.getPropertiesList(), sort.getField());
             if (field == null) {
                 throw invalidSort("unknown index sort field", sort);

@@ -126,8 +126,21 @@ public final class StateLimits {
             long memory = state.nodesWith(NodeRole.DATA).stream()
                     .mapToLong(node -> Math.max(MIN_SHARD_BYTES, ofNode.of(node.getNativeMemoryBytes())))
                     .sum();
-            boolean addsCopies = added.values().stream().anyMatch(size -> size.openCopies() > 0);
-            require(Ledger.Item.SHARD_BYTES, addsCopies ? memory : FIELD_HEADROOM * memory, held, added);
+            require(Ledger.Item.SHARD_BYTES, FIELD_HEADROOM * memory, held, added);
+            if (added.values().stream().anyMatch(size -> size.openCopies() > 0)
+                    || decision.records().stream().anyMatch(ClusterRecord::hasRoutingPut)) {
+                // The new fields of one owner must not take the room of the others.
+                StateSize most = new StateSize(0, 0, memory * 4 / 5, 0);
+                require(
+                        Ledger.Item.SHARD_BYTES,
+                        memory,
+                        Maps.transformEntries(
+                                held,
+                                (owner, size) -> added.containsKey(owner) || size.shardBytes() < most.shardBytes()
+                                        ? size
+                                        : most),
+                        added);
+            }
         }
         require(Ledger.Item.CODE_BYTES, MAX_CODE_BYTES, held, added);
         require(

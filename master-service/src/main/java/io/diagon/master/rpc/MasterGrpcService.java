@@ -263,14 +263,17 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
                 : users.execute(user, command, limited, admitted -> checked.execute(admitted, COMMAND_TIMEOUT));
     }
 
-    /** Empty for the work of nodes. The new fields of documents are a command of the owner of their index. */
+    /** Empty for the work of nodes. New fields and the steps of a split are commands of the owner of their index. */
     private String userOf(ClusterCommand command) {
-        if (!command.getPutMapping().getDynamic() || !raft.isSecure()) {
+        if (!(command.getPutMapping().getDynamic() || command.hasReportSplit()) || !raft.isSecure()) {
             return command.getOwner();
         }
         return raft.stateMachine()
                 .current()
-                .indexByUuid(command.getPutMapping().getIndexUuids(0))
+                .indexByUuid(
+                        command.hasReportSplit()
+                                ? command.getReportSplit().getShard().getIndexUuid()
+                                : command.getPutMapping().getIndexUuids(0))
                 .map(IndexMetadata::getOwner)
                 .filter(owner -> !owner.isEmpty())
                 .orElse(StateLimits.UNOWNED);

@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
  * The changes that a command makes to the cluster state. They take effect when Raft has committed them.
  *
  * @param records empty if the state is already as requested
- * @param isDivisible whether the records may take effect in parts, each of which ends with the routing of an index
+ * @param isDivisible whether the records may take effect in parts, each with all records of an index
  */
 public record Decision(List<ClusterRecord> records, boolean isDivisible) {
     /** A divisible decision begins a new entry of the Raft log after this many bytes. */
@@ -68,8 +68,15 @@ public record Decision(List<ClusterRecord> records, boolean isDivisible) {
         List<RecordBatch> batches = new ArrayList<>();
         RecordBatch.Builder batch = RecordBatch.newBuilder();
         long bytes = 0;
+        boolean followsRouting = false;
         Set<String> redefined = new HashSet<>();
         for (ClusterRecord record : records) {
+            if (isDivisible && (record.hasIndexPut() || followsRouting) && bytes > ENTRY_BYTES) {
+                batches.add(batch.build());
+                batch.clear();
+                bytes = 0;
+            }
+            followsRouting = record.hasRoutingPut();
             IndexMetadata index = record.getIndexPut();
             String uuid = record.hasIndexPut() ? index.getUuid() : record.getIndexRemoved();
             boolean changesOnlyShards = record.hasIndexPut()
@@ -87,11 +94,6 @@ public record Decision(List<ClusterRecord> records, boolean isDivisible) {
                 batch.addRecords(record);
             }
             bytes += batch.getRecords(batch.getRecordsCount() - 1).getSerializedSize();
-            if (isDivisible && record.hasRoutingPut() && bytes > ENTRY_BYTES) {
-                batches.add(batch.build());
-                batch.clear();
-                bytes = 0;
-            }
         }
         if (batch.getRecordsCount() > 0) {
             batches.add(batch.build());
@@ -126,7 +128,7 @@ public record Decision(List<ClusterRecord> records, boolean isDivisible) {
                 LOG.error("{} failed for index [{}]", task, index.getName(), failure);
             }
         }
-        return new Decision(records);
+        return new Decision(records, true);
     }
 
     /** A record that adds or replaces the whole metadata of an index, without its routing. */

@@ -84,6 +84,8 @@ class IndirectRightsTest extends SecureClusterTest {
         String history = "{\"history\": {\"provided_name\": \"<%s-{now/d}-1>\"}}";
         assertThat(mover.status("PUT", "/moved-1", history.formatted("foreign")))
                 .isEqualTo(403);
+        assertThat(user("dated", OWNER.formatted("", "d2*")).status("PUT", "/d2-1", history.formatted("d{now{yyyy}}")))
+                .isEqualTo(403);
         mover.ok("PUT", "/moved-1", history.formatted("moved"));
     }
 

@@ -120,4 +120,19 @@ class StateLimitsTest extends SharedClusterTest {
         assertBadRequest("PUT", "/first/_settings", "{\"number_of_replicas\": 9}", "total shards");
         rest.put("/first/_settings", "{\"number_of_replicas\": 1}");
     }
+
+    @Test
+    void partsOfAnIndexThatNodesReadAgainAndAgainAreSmall() {
+        assertBadRequest(
+                "PUT", "/first", "{\"settings\": {\"sort.field\": \"" + "z,".repeat(32) + "z\"}}", "[32] fields");
+        assertBadRequest(
+                "PUT", "/first", "{\"history\": {\"provided_name\": \"" + "z".repeat(2000) + "\"}}", "characters");
+    }
+
+    @Test
+    void aHugeIntervalIsRejected() {
+        assertBadRequest("POST", "/none*/_search", """
+            {"aggs": {"h": {"date_histogram": {"field": "d", "fixed_interval": 5999999999999999999,
+              "extended_bounds": {"min": -1, "max": 0}}}}}""", "does not support");
+    }
 }

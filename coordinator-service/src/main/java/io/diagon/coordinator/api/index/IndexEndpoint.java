@@ -23,7 +23,6 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.TimeoutParameters;
-import io.diagon.dsl.format.DateMathNames;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.mapping.MappingWriter;
 import io.diagon.index.IndexNames;
@@ -103,13 +102,7 @@ final class IndexEndpoint implements RestEndpoint {
         if (provided.startsWith("<")) {
             command = command.toBuilder().setProvidedName(provided).build();
         }
-        if (!command.getProvidedName().isEmpty() && !request.access().isUnrestricted()) {
-            // A rollover derives the next name from it, also that of a policy or an administrator.
-            request.access()
-                    .checkName(
-                            commands.state(),
-                            DateMathNames.resolve(command.getProvidedName(), System.currentTimeMillis()));
-        }
+        request.access().checkSeries(commands.state(), command.getProvidedName());
         if (command.getHistory().hasBacking()) {
             String stream = command.getHistory().getBacking().getDataStream();
             long generation = command.getHistory().getBacking().getGeneration();

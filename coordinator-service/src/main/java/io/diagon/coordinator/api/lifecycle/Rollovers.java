@@ -26,11 +26,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /** Checks the conditions of a rollover, names the new index, and asks the master. Thread-safe. */
 public final class Rollovers {
-    private static final Pattern NUMBERED = Pattern.compile("(.*-)(\\d{1,18})(>?)");
+
     private static final Map<String, IndexCondition.Measure> CONDITIONS = Map.of(
             "max_age",
             IndexCondition.Measure.INDEX_AGE,
@@ -110,6 +109,7 @@ public final class Rollovers {
                     CreateIndexParser.parse(name, definition).setProvidedName(provided.equals(name) ? "" : provided));
             access.checkName(state, name);
             access.to(Action.CREATE_INDEX).checkName(state, name);
+            access.to(Action.CREATE_INDEX).checkSeries(state, newName);
             Set<String> ofTemplates =
                     IndexTemplates.forIndex(state, name, false).getAliasesMap().keySet();
             Set<String> ifHidden =
@@ -136,7 +136,8 @@ public final class Rollovers {
      */
     static Optional<String> successor(IndexMetadata index) {
         return Optional.of(providedName(index))
-                .filter(name -> !index.hasBacking() && NUMBERED.matcher(name).matches())
+                .filter(name -> !index.hasBacking()
+                        && DateMathNames.NUMBERED.matcher(name).matches())
                 .map(name -> DateMathNames.resolve(next(name), System.currentTimeMillis()));
     }
 
@@ -145,7 +146,7 @@ public final class Rollovers {
     }
 
     private static String next(String name) {
-        Matcher numbered = NUMBERED.matcher(name);
+        Matcher numbered = DateMathNames.NUMBERED.matcher(name);
         if (!numbered.matches()) {
             throw invalid("index name [" + name + "] does not match pattern '^.*-\\d+$'");
         }

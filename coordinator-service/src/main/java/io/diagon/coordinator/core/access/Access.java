@@ -3,6 +3,7 @@ package io.diagon.coordinator.core.access;
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.DataStreams;
+import io.diagon.dsl.format.DateMathNames;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.RemoteNames;
@@ -218,6 +219,16 @@ public record Access(
                             .anyMatch(name -> readsMore(each, name, alias) && readsMore(each, name, oldName))) {
                 throw to(each).denied(alias);
             }
+        }
+    }
+
+    /**
+     * Checks a name with date math. A policy or an administrator may derive the next name from it at any time, so the
+     * user needs the permission for all its dates.
+     */
+    public void checkSeries(ClusterState state, String providedName) {
+        if (DateMathNames.NUMBERED.matcher(providedName).matches()) {
+            checkName(state, DateMathNames.toPattern(providedName));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.core.index;
 
+import io.diagon.dsl.format.DateMathNames;
 import io.diagon.dsl.json.Json;
 import io.diagon.index.IndexNames;
 import io.diagon.protocol.cluster.CreateIndexCommand;
@@ -8,6 +9,9 @@ import io.diagon.protocol.cluster.IndexHistory;
 
 /** Parses the body of a create index request: settings, mappings and aliases. */
 public final class CreateIndexParser {
+    /** Each change of a shard copies them. */
+    private static final int MAX_ROLLOVERS = 100;
+
     private CreateIndexParser() {}
 
     /** Also checks the index name and the alias filters. Does not apply templates. */
@@ -41,11 +45,16 @@ public final class CreateIndexParser {
         CreateIndexCommand.Builder command = parse(name, body.with("history", null));
         IndexHistory.Builder past = command.getHistoryBuilder();
         history.find("creation_date").ifPresent(date -> past.setCreationMillis(positive(date)));
-        history.find("provided_name").ifPresent(provided -> command.setProvidedName(provided.asText()));
+        history.find("provided_name")
+                .ifPresent(provided -> command.setProvidedName(DateMathNames.requireShort(provided.asText())));
         history.find("rollover_info")
                 .orElse(Json.EMPTY_OBJECT)
                 .members()
-                .forEach((target, rollover) -> past.putRolloverMillis(target, positive(rollover.required("time"))));
+                .forEach((target, rollover) -> past.putRolloverMillis(
+                        DateMathNames.requireShort(target), positive(rollover.required("time"))));
+        if (past.getRolloverMillisCount() > MAX_ROLLOVERS) {
+            throw history.invalid("[rollover_info] may have at most [" + MAX_ROLLOVERS + "] entries");
+        }
         history.find("data_stream").ifPresent(stream -> {
             stream.allowOnly("data_stream", "name", "generation");
             IndexNames.check(stream.required("name").asText());

@@ -5,18 +5,41 @@ import io.diagon.error.SearchException;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
+import java.util.function.BinaryOperator;
+import java.util.regex.Pattern;
 
 /**
  * Resolves date math in index names, such as {@code <logs-{now/d}>}, {@code <logs-{now/M{yyyy.MM|+02:00}}>} and {@code
  * <logs-{2026-05-01||/M{yyyy-MM-dd}}>}. A backslash escapes a brace.
  */
 public final class DateMathNames {
+    /** A name whose number a rollover increments. The groups are the text before it, the number, and the rest. */
+    public static final Pattern NUMBERED = Pattern.compile("(.*-)(\\d{1,18})(>?)");
+
     private static final String DEFAULT_PATTERN = "uuuu.MM.dd";
+    private static final int MAX_LENGTH = 1024;
 
     private DateMathNames() {}
 
     /** @param expression index names joined by commas. A minus before a name excludes it. */
     public static String resolve(String expression, long nowMillis) {
+        return resolve(expression, (name, placeholder) -> date(name, placeholder, nowMillis));
+    }
+
+    /** Returns a pattern that matches the name at all times. */
+    public static String toPattern(String name) {
+        return resolve(name, (_, _) -> "*");
+    }
+
+    /** Returns the name. Fails if it is too long, because policies resolve stored names outside of any request. */
+    public static String requireShort(String name) {
+        if (name.length() > MAX_LENGTH) {
+            throw SearchException.invalid("a name of an index or alias has more than [" + MAX_LENGTH + "] characters");
+        }
+        return name;
+    }
+
+    private static String resolve(String expression, BinaryOperator<String> dates) {
         if (expression.indexOf('<') < 0) {
             return expression;
         }
@@ -27,19 +50,20 @@ public final class DateMathNames {
             char c = i < expression.length() ? expression.charAt(i) : ',';
             inside = c == '<' || (inside && c != '>' && i < expression.length());
             if (c == ',' && !inside) {
-                resolved.append(start == 0 ? "" : ",").append(resolveOne(expression.substring(start, i), nowMillis));
+                resolved.append(start == 0 ? "" : ",").append(resolveOne(expression.substring(start, i), dates));
                 start = i + 1;
             }
         }
         return resolved.toString();
     }
 
-    private static String resolveOne(String name, long nowMillis) {
+    private static String resolveOne(String name, BinaryOperator<String> dates) {
         String minus = name.startsWith("-") ? "-" : "";
         String bare = name.substring(minus.length());
         if (!bare.startsWith("<") || !bare.endsWith(">")) {
             return name;
         }
+        requireShort(bare);
         StringBuilder resolved = new StringBuilder(minus);
         int end = bare.length() - 1;
         for (int i = 1; i < end; i++) {
@@ -48,7 +72,7 @@ public final class DateMathNames {
                 resolved.append(bare.charAt(++i));
             } else if (c == '{') {
                 int close = closing(bare, i, end);
-                resolved.append(date(bare, bare.substring(i + 1, close), nowMillis));
+                resolved.append(dates.apply(bare, bare.substring(i + 1, close)));
                 i = close;
             } else if (c == '}') {
                 throw invalid(bare, "unexpected [}] at position [" + i + "]");
