@@ -28,6 +28,11 @@ final class FrontScope extends RequestScope {
     /** A request takes from the budget in such steps. */
     private static final long STEP = 64 << 10;
 
+    private static final long STEPS_PER_READING = 4 << 10;
+    private static final long MAX_BUSY_NANOS = Duration.ofMillis(400).toNanos();
+    /** A virtual thread has no clock of CPU time. More time between two readings may be a wait, or a class loading. */
+    private static final long MAX_NANOS_OF_READING = Duration.ofMillis(20).toNanos();
+
     private enum State {
         /** The coordinator has no worker, or the request has no route yet. */
         UNLIMITED,
@@ -48,6 +53,9 @@ final class FrontScope extends RequestScope {
     private volatile FairShare share;
     private volatile long taken;
     private boolean hasEnded;
+    private long readingThread;
+    private long readingNanos;
+    private long busyNanos;
     private volatile TaskRegistry.@Nullable Request listed;
     private @Nullable Task task;
 
@@ -150,10 +158,9 @@ final class FrontScope extends RequestScope {
     public void spend(long steps) {
         if (isInFront()) {
             long total = spent.addAndGet(steps);
-            // Steps are estimates, and the alarm measures.
             if (total > FrontBudget.OF_REQUEST
-                    || HeapAlarm.OF_PROCESS.isOn()
-                    || (total - taken >= STEP && !tryTakeUpTo(total))) {
+                    || (total - taken >= STEP && !tryTakeUpTo(total))
+                    || (total / STEPS_PER_READING != (total - steps) / STEPS_PER_READING && provesCostly())) {
                 requireWorker();
             }
         } else if (Thread.currentThread().isVirtual() && spent.addAndGet(steps) > FrontBudget.OF_REQUEST) {
@@ -163,6 +170,17 @@ final class FrontScope extends RequestScope {
             }
             Thread.yield(); // nothing preempts a virtual thread, and all requests share one carrier for each core
         }
+    }
+
+    /** Steps are estimates, and may be far too low. This measures the time and the heap. */
+    private synchronized boolean provesCostly() {
+        long now = System.nanoTime();
+        if (readingThread == Thread.currentThread().threadId()) { // the searches of an _msearch wait side by side
+            busyNanos += Math.min(now - readingNanos, MAX_NANOS_OF_READING);
+        }
+        readingThread = Thread.currentThread().threadId();
+        readingNanos = now;
+        return busyNanos > MAX_BUSY_NANOS || HeapAlarm.OF_PROCESS.isOn();
     }
 
     private synchronized boolean tryTakeUpTo(long total) {

@@ -32,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -83,6 +84,15 @@ class FrontScopeTest {
     void manySmallTreesMove() {
         ByteString tree = ByteString.copyFromUtf8("[" + "1,".repeat(100) + "1]");
         assertThat(moves(() -> IntStream.range(0, 1000).forEach(_ -> Json.parse(tree))))
+                .isTrue();
+    }
+
+    @Test
+    void workThatSpendsFarTooLittleMoves() {
+        assertThat(moves(() -> IntStream.range(0, 1000).forEach(_ -> {
+                    LockSupport.parkNanos(5_000_000); // stands for the work
+                    RequestScope.current().spend(4096);
+                })))
                 .isTrue();
     }
 

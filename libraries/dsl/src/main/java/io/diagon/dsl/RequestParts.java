@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.search.InnerHits;
 import java.util.ArrayList;
@@ -39,6 +40,7 @@ public final class RequestParts {
 
     /** The request of a {@code top_hits} aggregation, which the protocol has as bytes. */
     public static InnerHits topHits(Aggregation aggregation) {
+        RequestScope.current().read(aggregation.getTopHits().size());
         try {
             return InnerHits.parseFrom(aggregation.getTopHits());
         } catch (InvalidProtocolBufferException malformed) {

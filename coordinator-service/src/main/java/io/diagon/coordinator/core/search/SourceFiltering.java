@@ -146,7 +146,7 @@ public final class SourceFiltering {
                 int star = pattern.indexOf('*');
                 budget.spend(
                         star < 0 || star == pattern.length() - 1
-                                ? Math.min(pattern.length(), path.length())
+                                ? pattern.length()
                                 : (long) pattern.length() * path.length());
                 // A pattern also matches the names with dots that begin with a match.
                 if (Wildcards.matches(pattern, path)

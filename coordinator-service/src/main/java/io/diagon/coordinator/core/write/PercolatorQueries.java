@@ -13,6 +13,7 @@ import io.diagon.error.SearchException;
 import io.diagon.index.FieldTypes;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.common.Failure;
 import io.diagon.protocol.mapping.FieldMapping;
@@ -64,6 +65,7 @@ final class PercolatorQueries {
 
     /** Returns the operation with the queries of its source. */
     WriteOperation parse(WriteOperation operation) {
+        RequestScope.current().requireWorker();
         List<PercolatorQuery> queries = new ArrayList<>();
         try (RequestMemory memory = breaker.open()) {
             Json source = Json.parse(operation.getSource(), memory);

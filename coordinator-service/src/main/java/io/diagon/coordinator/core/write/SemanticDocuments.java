@@ -10,6 +10,7 @@ import io.diagon.index.FieldTypes;
 import io.diagon.index.SemanticFields;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
@@ -144,6 +145,7 @@ final class SemanticDocuments {
 
     /** Sets the object beside each text whose embeddings are missing or are those of another text. */
     private RoutedItem change(RoutedItem item, Function<Text, Json> objects) {
+        RequestScope.current().requireWorker();
         try (RequestMemory memory = breaker.open()) {
             Json source = Json.parse(item.operation().getSource(), memory);
             for (Map.Entry<String, FieldMapping> field : fieldsOf(item.index()).entrySet()) {

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.core.write;
 
+import com.google.common.collect.Lists;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.IndexTemplates;
 import io.diagon.coordinator.core.index.WriteTarget;
@@ -10,6 +11,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.FieldTypes;
 import io.diagon.memory.RequestScope;
+import io.diagon.protocol.mapping.DynamicTemplate;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
@@ -88,7 +90,10 @@ final class TranslatedUpdates {
     /** Whether the coordinator has to add parsed queries or embeddings to the documents. */
     static boolean needsCoordinator(IndexMapping mapping) {
         List<FieldMapping> fields = mapping.getPropertiesList();
-        return FieldTypes.occursIn(FieldType.PERCOLATOR, fields) || FieldTypes.occursIn(FieldType.SEMANTIC, fields);
+        List<FieldMapping> dynamic = Lists.transform(mapping.getDynamicTemplatesList(), DynamicTemplate::getMapping);
+        return FieldTypes.occursIn(FieldType.PERCOLATOR, fields)
+                || FieldTypes.occursIn(FieldType.PERCOLATOR, dynamic)
+                || FieldTypes.occursIn(FieldType.SEMANTIC, fields);
     }
 
     /** Starts again, until the timeout, if the document has changed before the merged one is written. */

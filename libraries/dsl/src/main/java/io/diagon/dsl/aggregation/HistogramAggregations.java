@@ -138,7 +138,7 @@ final class HistogramAggregations {
         if (millis <= 0) {
             throw value.invalid("Zero or negative time interval not supported");
         }
-        histogram.setFixedMillis(millis);
+        histogram.setFixedMillis(requireInRange(value, millis));
     }
 
     /** Parses the deprecated {@code interval}, which is a calendar interval or a fixed one. */

@@ -4,6 +4,7 @@ import com.google.common.net.InetAddresses;
 import io.diagon.date.DateFormat;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.common.ValueFormat;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
@@ -128,6 +129,7 @@ public final class ValueFormatter {
     }
 
     private static DecimalFormat decimal(String pattern) {
+        RequestScope.current().read(32L + pattern.length());
         try {
             return new DecimalFormat(pattern, DecimalFormatSymbols.getInstance(Locale.ROOT));
         } catch (IllegalArgumentException invalid) {

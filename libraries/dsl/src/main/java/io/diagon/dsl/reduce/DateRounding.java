@@ -1,6 +1,7 @@
 package io.diagon.dsl.reduce;
 
 import io.diagon.dsl.TimeZones;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.aggregation.DateHistogramAggregation;
 import java.time.Duration;
 import java.time.Instant;
@@ -60,6 +61,7 @@ final class DateRounding {
 
     /** Like the engine's {@code ZoneRules::floor}. The library would recurse for each change in an interval. */
     private long fixedFloor(long millis) {
+        RequestScope.current().spend(16);
         long step = histogram.getFixedMillis();
         Instant time = Instant.ofEpochMilli(millis);
         long start = millis - Math.floorMod(millis + rules.getOffset(time).getTotalSeconds() * 1000L, step);
