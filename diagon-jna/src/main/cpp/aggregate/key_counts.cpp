@@ -51,7 +51,8 @@ BucketKeys::BucketKeys(const ValuesSource& source, const QueryContext& context, 
   for (size_t segment = 0; segment < context.snapshot.segment_count(); ++segment) {
     if (const Column* column = source.column(segment)) terms += column->terms.size();
   }
-  if (source.reads_texts() || source.is_streamed() || max_docs < terms / kTermsPerLookup) {
+  if (source.reads_texts() || source.is_streamed() ||
+      (max_docs < terms / kTermsPerLookup && !context.snapshot.hides_documents())) {
     seen_.emplace();
     if (source.missing_term()) missing_ = number(*source.missing_term());
     return;

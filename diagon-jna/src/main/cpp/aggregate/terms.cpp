@@ -176,10 +176,10 @@ class TermsAggregator final : public StreamingAggregator {
   bool pays_to_defer(const v1::Aggregation& aggregation) const {
     auto is_slow = [](const v1::Aggregation& sub) { return sub.has_top_hits() || sub.has_percentiles(); };
     const uint64_t keys_per_bucket = std::ranges::any_of(aggregation.sub_aggregations(), is_slow) ? 2 : 16;
+    // The errors of a sub-aggregation show the choice, so hidden keys must not make it.
+    const bool drops_most = context_.snapshot.hides_documents() || keys_.size() / keys_per_bucket > spec_.shard_size();
     return !sub_aggregators_.empty() && !sub_aggregators_.has_doc_counts() && !wants_empty_buckets() &&
-           !spec_.has_significance() && keys_.size() / keys_per_bucket > spec_.shard_size() &&
-           !context_.snapshot
-                .hides_documents();  // their keys count, and the errors of a sub-aggregation show the choice
+           !spec_.has_significance() && drops_most;
   }
   // Numbers the buckets, and passes their documents to the sub-aggregations.
   void collect_deferred(std::span<Candidate> buckets) {

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/cancellation.h"
 #include "encoding/trigram_index.h"
 #include "postings/inverted_reader.h"
 #include "query/context.h"
@@ -47,6 +48,13 @@ void TermPattern::require(std::vector<Substrings> required) {
   if (!required_.empty()) filter_ = SubstringFilter(required_.front());
 }
 
+bool TermPattern::has_required(std::string_view term) const {
+  auto lower = [](char c) { return c >= 'A' && c <= 'Z' ? c | kCaseBit : c; };
+  auto occurs = [&](const std::string& text) { return !std::ranges::search(term, text, {}, lower, lower).empty(); };
+  CancellationScope::spend(term.size());
+  return std::ranges::all_of(required_, [&](const Substrings& texts) { return std::ranges::any_of(texts, occurs); });
+}
+
 MatchingTerms::MatchingTerms(TermPattern& pattern, const TermDictionary& dictionary, const Deadline& deadline)
     : pattern_(pattern),
       trigrams_(dictionary.trigrams()),
@@ -60,7 +68,7 @@ MatchingTerms::MatchingTerms(TermPattern& pattern, const InvertedField& field, c
   stored_ = &field.stored();
   trigrams_ = stored_->trigrams();
   if (stored_ != &field) restricted_ = &field;
-  if (restricted_ == nullptr) candidates_ = pattern.find_candidates(field, left_);
+  candidates_ = pattern.find_candidates(field, left_);
   if (candidates_) std::ranges::reverse(*candidates_);
 }
 
@@ -78,7 +86,9 @@ bool MatchingTerms::next() {
     left_.begin = ordinal() + 1;
     const size_t path = std::min(pattern_.path_.size(), term().size());
     const size_t shared = is_adjacent_ ? std::max(terms_.shared(), path) - path : 0;
-    is_adjacent_ = restricted_ == nullptr || restricted_->is_visible(term(), ordinal());
+    // Hidden terms decide where substrings skip. So the pattern, which may fail, sees no term that they could skip.
+    is_adjacent_ =
+        restricted_ == nullptr || (pattern_.has_required(term()) && restricted_->is_visible(term(), ordinal()));
     target_.clear();
     verdict_ = is_adjacent_ ? pattern_.test(term().substr(path), shared, candidates_ ? nullptr : &target_)
                             : TermPattern::Verdict::kNext;
@@ -108,8 +118,7 @@ bool MatchingTerms::move() {
 bool MatchingTerms::skip_by_substrings() {
   // A pattern that seeks well ends within the first steps.
   constexpr uint32_t kFirstSteps = 64, kMaxScan = 1024;
-  // Hidden terms are steps too, and must not decide which visible ones a pattern tests.
-  if (steps_ <= kFirstSteps || restricted_ != nullptr) return true;
+  if (steps_ <= kFirstSteps) return true;
   const uint32_t from = ordinal();
   // The pattern may be able to seek again. So the scan is at most as long as the run without a long seek.
   uint32_t scan = std::min(from - run_begin_, kMaxScan);

@@ -54,6 +54,8 @@ class TermPattern {
   void require(std::vector<Substrings> required);
 
  private:
+  bool has_required(std::string_view term) const;
+
   std::string low_, path_;
   std::optional<std::string> high_;
   std::vector<Substrings> required_;  // the most selective first
