@@ -140,7 +140,7 @@ void SubAggregators::collect(std::span<const uint32_t> docs, const uint32_t* buc
   for (size_t i = 0; doc_counts_ != nullptr && i < docs.size(); ++i) {
     if (!doc_counts_->has_value(docs[i])) continue;
     make_room(more_documents_, owner_at(buckets, i), context_);
-    more_documents_[owner_at(buckets, i)] += static_cast<uint64_t>(doc_counts_->value_at(docs[i])) - 1;
+    more_documents_[owner_at(buckets, i)] += static_cast<uint64_t>(doc_counts_->first_value(docs[i])) - 1;
   }
   for (size_t from = 0; from < docs.size(); from += kBatch) {
     // With every level of sub-aggregations, a document may fall into more buckets.

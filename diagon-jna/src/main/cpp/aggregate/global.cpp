@@ -42,7 +42,7 @@ class GlobalAggregator final : public Aggregator {
     const Column* counts = reader.column("_doc_count");
     for (uint32_t doc = 0; counts != nullptr && doc < reader.max_doc(); ++doc) {
       if ((live == nullptr || live->get(doc)) && counts->has_value(doc))
-        documents += static_cast<uint64_t>(counts->value_at(doc)) - 1;
+        documents += static_cast<uint64_t>(counts->first_value(doc)) - 1;
     }
     return documents;
   }

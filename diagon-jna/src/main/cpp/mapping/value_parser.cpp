@@ -413,6 +413,9 @@ void ValueParser::string(const FieldDef& field, std::string_view value) {
     sink_.text(field, value);
     return;
   }
+  // Only a copy_to gets here. The column has encoded queries, which no coordinator would have checked.
+  if (field.type == v1::PERCOLATOR)
+    reject_argument("a text cannot be copied to a percolator field [" + field.name + "]");
   if (field.type == v1::IP) {
     sink_.term(field, ip_of(value));
     return;

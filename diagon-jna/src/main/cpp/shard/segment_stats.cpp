@@ -34,12 +34,16 @@ v1::SegmentStats segment_stats(const Segment& segment) {
   return one;
 }
 
-// The cluster state has the ranges of each uploaded shard, so they are few. `@timestamp` sorts before other names.
+// The cluster state has the ranges of each uploaded shard, so they are few and short. `@timestamp` sorts before other
+// names.
 void add_time_ranges(const ShardSnapshot& snapshot, v1::EngineStats& stats) {
   constexpr int kMaxRanges = 2;
+  constexpr size_t kMaxFieldBytes = 256;
   std::set<std::string_view> dates;
   for (const auto& [name, field] : snapshot.schema().fields()) {
-    if ((field.type == v1::DATE || field.type == v1::DATE_NANOS) && field.nested == nullptr) dates.insert(field.name);
+    if ((field.type == v1::DATE || field.type == v1::DATE_NANOS) && field.nested == nullptr &&
+        name.size() <= kMaxFieldBytes)
+      dates.insert(field.name);
   }
   for (auto name = dates.begin(); name != dates.end() && stats.time_ranges_size() < kMaxRanges; ++name) {
     v1::TimeRange* range = nullptr;

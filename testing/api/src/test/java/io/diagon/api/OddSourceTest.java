@@ -152,4 +152,25 @@ class OddSourceTest extends SharedClusterTest {
 
         assertThat(rest.get("/emoji/_source/1").get("a").asString()).isEqualTo(text);
     }
+
+    @Test
+    void aDocumentWithTwoCountsHasTheLowerOne() {
+        rest.bulk(
+                "/twice/_bulk?refresh=true",
+                "{\"index\": {}}\n{}\n".repeat(2000)
+                        + "{\"index\": {}}\n{\"_doc_count\": 5, \"_doc_count.\": 1099511627776}\n");
+
+        assertThat(rest.search("twice", "{\"aggs\": {\"g\": {\"global\": {}}}}")
+                        .at("/aggregations/g/doc_count")
+                        .asLong())
+                .isEqualTo(2005);
+    }
+
+    @Test
+    void noTextBecomesAStoredQuery() {
+        create("""
+            {"properties": {"q": {"type": "percolator"}, "k": {"type": "keyword", "copy_to": "q"}}}""");
+
+        assertBadRequest("PUT", "/odd/_doc/1", "{\"k\": \"a\"}", "percolator");
+    }
 }
