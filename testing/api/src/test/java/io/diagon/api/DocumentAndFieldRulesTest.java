@@ -342,4 +342,29 @@ class DocumentAndFieldRulesTest extends SecureClusterTest {
                 "[{\"op\": \"add\", \"path\": \"/attributes/team\", \"value\": \"other\"}]");
         assertThat(sly.ok("GET", "/staff/_count", "").get("count").asInt()).isOne();
     }
+
+    @Test
+    void aRuleWithAnEscapedComparisonKnowsTheTime() {
+        ADMIN.ok("PUT", "/dated/_doc/1?refresh", "{\"day\": \"2001-01-01\"}");
+        Client recent = user("recent", """
+            {"index_permissions": [{"index_patterns": ["dated"], "allowed_actions": ["read"],
+              "dls": "{\\"query_string\\": {\\"query\\": \\"day:\\\\u003enow-7d\\"}}"}]}""");
+
+        assertThat(recent.ok("GET", "/dated/_search", "").at("/hits/hits")).isEmpty();
+    }
+
+    @Test
+    void aRuleOnAMemberHidesEachFormOfTheValue() {
+        ADMIN.ok("PUT", "/parts", """
+            {"mappings": {"properties": {"at": {"type": "geo_point"},
+              "hint": {"type": "completion", "contexts": [{"name": "x", "type": "category"}]}}}}""");
+        ADMIN.ok("PUT", "/parts/_doc/1?refresh", """
+            {"at": "52.5,13.4", "hint": {"input": "a", "contexts": {"x": "secret"}}}""");
+        Client partial = user("partial", """
+            {"index_permissions": [{"index_patterns": ["parts"], "allowed_actions": ["read", "*/mappings/get"],
+              "fls": ["~at.*", "~hint.contexts.x"]}]}""");
+
+        assertThat(partial.ok("GET", "/parts/_source/1", "")).isEmpty();
+        assertThat(partial.ok("GET", "/parts/_mapping", "").toString()).doesNotContain("hint");
+    }
 }

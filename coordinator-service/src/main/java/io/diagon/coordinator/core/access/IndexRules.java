@@ -1,13 +1,16 @@
 package io.diagon.coordinator.core.access;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Message;
 import io.diagon.coordinator.core.access.resources.Resource;
 import io.diagon.coordinator.core.access.resources.ResourceRules;
 import io.diagon.coordinator.core.access.resources.UserVariables;
 import io.diagon.dsl.FieldCatalog;
+import io.diagon.dsl.RequestParts;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.common.SourceFilter;
 import io.diagon.protocol.mapping.IndexMapping;
+import io.diagon.protocol.query.FunctionScoreQuery;
 import io.diagon.protocol.search.FieldRestriction;
 import io.diagon.protocol.search.ReadRestriction;
 import java.util.List;
@@ -100,11 +103,22 @@ record IndexRules(List<String> queries, List<SourceFilter> fields, List<String> 
                     .addAllSource(fields)
                     .addAllMasked(masked)
                     .setMaskingKey(maskingKey);
+            VisibleFields.withoutProtectedValues(mapping, fields, masked).ifPresent(visible::addSource);
             IndexMapping seen = VisibleFields.of(mapping, fields, masked);
             FieldCatalog.forEachField(seen, (name, _) -> visible.addMapped(name));
             visible.addAllMapped(new TreeSet<>(seen.getDerivedMap().keySet()));
         }
         return new Restriction(
-                restriction.build().toByteString(), queries.stream().anyMatch(NOW.asPredicate()));
+                restriction.build().toByteString(),
+                RequestParts.anyMatch(restriction.getDocuments(), IndexRules::readsTime));
+    }
+
+    /** Looks at the parsed query, because JSON may escape the word. A decay has the origin now by default. */
+    private static boolean readsTime(Message part) {
+        return part instanceof FunctionScoreQuery
+                || part.getAllFields().values().stream()
+                        .flatMap(value -> value instanceof List<?> many ? many.stream() : Stream.of(value))
+                        .anyMatch(value -> value instanceof String text
+                                && NOW.matcher(text).find());
     }
 }

@@ -12,6 +12,7 @@ import io.diagon.protocol.mapping.IndexMapping;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -52,6 +53,19 @@ final class VisibleFields {
         return pruned.build();
     }
 
+    /** A value such as a point also has forms without names. So a rule on a member removes all of it from sources. */
+    static Optional<SourceFilter> withoutProtectedValues(
+            IndexMapping mapping, List<SourceFilter> filters, List<String> masked) {
+        VisibleFields visible = new VisibleFields(filters, masked);
+        SourceFilter.Builder filter = SourceFilter.newBuilder();
+        FieldCatalog.forEachField(mapping, (name, field) -> {
+            if (visible.hasProtectedMember(name, field) && !covers(visible.protectedPatterns, name)) {
+                filter.addExcludes(name);
+            }
+        });
+        return Optional.of(filter.build()).filter(found -> found.getExcludesCount() > 0);
+    }
+
     /** A derived value is neither masked nor filtered, so a rule on any part of it hides all of it. */
     private boolean protectsDerived(String name) {
         return !passes(name)
@@ -84,10 +98,16 @@ final class VisibleFields {
         if (WITH_ANY_MEMBERS.contains(field.getType())) {
             return protectedPatterns.stream().anyMatch(pattern -> Wildcards.overlap(pattern, name + ".*"));
         }
-        return members(field.getType()).stream().anyMatch(member -> covers(protectedPatterns, name + '.' + member))
+        return hasProtectedMember(name, field)
                 || field.getContextsList().stream()
                         .map(CompletionContext::getPath)
                         .anyMatch(path -> !path.isEmpty() && (!passes(path) || covers(masked, path)));
+    }
+
+    private boolean hasProtectedMember(String name, FieldMapping field) {
+        Stream<String> contexts = field.getContextsList().stream().map(context -> "contexts." + context.getName());
+        return Stream.concat(members(field.getType()).stream(), contexts)
+                .anyMatch(member -> covers(protectedPatterns, name + '.' + member));
     }
 
     /** The names within a value of this type. */
