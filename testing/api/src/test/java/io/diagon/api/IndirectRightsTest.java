@@ -94,6 +94,7 @@ class IndirectRightsTest extends SecureClusterTest {
         Client author = user("author", OWNER.formatted("\"*template*\"", "team*"));
         String aliases = "{\"aliases\": {\"team\": {}}}";
         ADMIN.ok("PUT", "/_component_template/team", "{\"template\": " + aliases + "}");
+        author.ok("PUT", "/_component_template/team", "{\"version\": 2, \"template\": " + aliases + "}");
         author.ok("PUT", "/_index_template/team", "{\"index_patterns\": [\"team-*\"], \"composed_of\": [\"team\"]}");
         ADMIN.ok("PUT", "/_component_template/base", "{\"template\": {}}");
         ADMIN.ok("PUT", "/_index_template/pay", "{\"index_patterns\": [\"pay*\"], \"composed_of\": [\"base\"]}");

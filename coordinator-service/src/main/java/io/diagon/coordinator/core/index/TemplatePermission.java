@@ -22,6 +22,10 @@ final class TemplatePermission {
 
     /** Any template may use a component, also one that reaches the master first. */
     private static void check(ClusterState state, IndexTemplate template, Access access) {
+        IndexTemplate stored = state.template(template.getKind(), template.getName());
+        if (stored != null && reachOf(stored).equals(reachOf(template))) {
+            return; // tools and restores repeat the templates that exist
+        }
         List<String> patterns =
                 template.getKind() == IndexTemplate.Kind.COMPONENT ? List.of("*") : template.getIndexPatternsList();
         withComponents(state, template)
@@ -30,6 +34,15 @@ final class TemplatePermission {
                     RequestScope.current().spend(Action.values().length);
                     access.checkAliasOfTemplate(alias, pattern);
                 }));
+    }
+
+    /** Decides which indices get which aliases. */
+    private static List<Object> reachOf(IndexTemplate template) {
+        return List.of(
+                template.getIndexPatternsList(),
+                template.getPriority(),
+                template.getComposedOfList(),
+                template.getDefinition().getAliasesMap());
     }
 
     /** The template, and those of its components that exist. */

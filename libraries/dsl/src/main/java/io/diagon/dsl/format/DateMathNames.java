@@ -26,9 +26,9 @@ public final class DateMathNames {
         return resolve(expression, (name, placeholder) -> date(name, placeholder, nowMillis));
     }
 
-    /** Returns a pattern that matches the name at all times. */
+    /** Replaces the digits and letters of each date with {@code *}. */
     public static String toPattern(String name) {
-        return resolve(name, (_, _) -> "*");
+        return resolve(name, (whole, placeholder) -> date(whole, placeholder, 0).replaceAll("\\p{Alnum}+", "*"));
     }
 
     /** Returns the name. Fails if it is too long, because policies resolve stored names outside of any request. */
