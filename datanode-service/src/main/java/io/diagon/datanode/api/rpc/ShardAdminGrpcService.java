@@ -56,6 +56,8 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
     private static final long COPIES_TIMEOUT_MILLIS = 60_000;
     /** The heap of the statistics of one field in one shard. */
     private static final long FIELD_BYTES = 64;
+    /** Readers name the groups of searches, and no worker can take the statistics of a whole node. */
+    private static final long MAX_GROUP_BYTES = 512 << 10;
 
     private static final Duration MAPPING_TIMEOUT = Duration.ofSeconds(25);
 
@@ -247,10 +249,15 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
                     .build();
         }
         Collection<IndexShard> asked = asked(request);
+        long[] groupBytes = {0};
         (request.getRecent() ? shardStatistics.recent(asked) : shardStatistics.now(asked)).forEach(shard -> {
             EngineStats engine = shard.getEngine();
             memory.add(FIELD_BYTES * (engine.getCompletionCount() + engine.getFielddataCount()), "<statistics>");
-            stats.addShards(shard);
+            groupBytes[0] += shard.getSearchGroupsMap().keySet().stream()
+                    .mapToLong(name -> FIELD_BYTES + name.length())
+                    .sum();
+            boolean dropsGroups = request.getShardsCount() == 0 && groupBytes[0] > MAX_GROUP_BYTES;
+            stats.addShards(dropsGroups ? shard.toBuilder().clearSearchGroups().build() : shard);
         });
         if (request.getWithNode()) {
             stats.setHost(nodeStatistics.host()).addAllCorruptionMarkers(nodeStatistics.corruptionMarkers());

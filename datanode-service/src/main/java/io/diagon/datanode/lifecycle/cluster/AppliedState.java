@@ -5,6 +5,8 @@ import io.diagon.cluster.OldDefinitions;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.time.Duration;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 
 /** The newest cluster state that this node knows. Threads can wait for a newer one. Thread-safe. */
@@ -12,20 +14,33 @@ public final class AppliedState {
     private static final Duration VERSION_WAIT = Duration.ofSeconds(5);
 
     private final OldDefinitions oldDefinitions = new OldDefinitions();
-    private ClusterState current = ClusterState.UNKNOWN;
+    /** No monitor: with hundreds of virtual threads in timed waits on one, two stayed pinned and froze the node. */
+    private final ReentrantLock lock = new ReentrantLock();
+
+    private final Condition changed = lock.newCondition();
+    private volatile ClusterState current = ClusterState.UNKNOWN;
     private volatile boolean isStored = true;
 
     /** {@link ClusterState#UNKNOWN} until the first state is applied. */
-    public synchronized ClusterState current() {
+    public ClusterState current() {
         return current;
     }
 
     /** Takes the state from the disk, or a later one. One thread at a time calls it. */
-    public synchronized void set(ClusterState state) {
+    public void set(ClusterState state) {
         assert !current.known() || state.replaces(current);
         current = state;
         oldDefinitions.follow(state);
-        notifyAll();
+        signal();
+    }
+
+    private void signal() {
+        lock.lock();
+        try {
+            changed.signalAll();
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Those of the states before the current one. */
@@ -39,9 +54,9 @@ public final class AppliedState {
     }
 
     /** Tells whether the disk has the state that {@link #set} has got, or gets next. */
-    public synchronized void setStored(boolean isStored) {
+    public void setStored(boolean isStored) {
         this.isStored = isStored;
-        notifyAll();
+        signal();
     }
 
     /** @throws SearchException IO if the disk still lacks the state after the timeout */
@@ -62,17 +77,17 @@ public final class AppliedState {
      * Waits until the state matches or the timeout ends. Returns the current state, which does not match after a
      * timeout.
      */
-    public synchronized ClusterState await(Predicate<ClusterState> wanted, Duration timeout)
-            throws InterruptedException {
-        long end = System.nanoTime() + timeout.toNanos();
-        while (!wanted.test(current)) {
-            long remaining = (end - System.nanoTime()) / 1_000_000;
-            if (remaining <= 0) {
-                break;
+    public ClusterState await(Predicate<ClusterState> wanted, Duration timeout) throws InterruptedException {
+        lock.lock();
+        try {
+            ClusterState seen = current;
+            for (long left = timeout.toNanos(); !wanted.test(seen) && left > 0; seen = current) {
+                left = changed.awaitNanos(left);
             }
-            wait(remaining);
+            return seen;
+        } finally {
+            lock.unlock();
         }
-        return current;
     }
 
     /** Returns the current state, after waiting a few seconds for this version if it is older. */

@@ -79,7 +79,8 @@ public final class Uploader {
                     recorded = repository()
                             .files()
                             .manifest(
-                                    Uploads.of(index(), shard.id().getNumber()).getManifest());
+                                    Uploads.of(index(), shard.id().getNumber()).getManifest())
+                            .withoutDefinition(shard.id().getNumber());
                 }
             }
             if (unconfirmed != null) {
@@ -122,7 +123,10 @@ public final class Uploader {
                             term,
                             ++number,
                             requireOwnership());
-                    unconfirmed = repository().files().upload(view.files(), draft, name, this::index);
+                    unconfirmed = repository()
+                            .files()
+                            .upload(view.files(), draft, name, this::index)
+                            .withoutDefinition(shard.id().getNumber());
                 }
             }
             return recorded();

@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -64,11 +65,22 @@ final class ShardSplit implements Runnable {
     private final PrimaryGroup group;
     private final IndexMetadata target;
     private final List<Integer> numbers;
+    private final Semaphore batches;
     /** By the number of the new shard. */
     private final Map<Integer, LogCursor> cursors = new HashMap<>();
 
-    /** @param numbers of the new shards */
-    ShardSplit(Context context, IndexShard source, PrimaryGroup group, IndexMetadata target, List<Integer> numbers) {
+    /**
+     * @param numbers of the new shards
+     * @param batches has a permit for each batch that the splits of this owner may hold in the heap
+     */
+    ShardSplit(
+            Context context,
+            IndexShard source,
+            PrimaryGroup group,
+            IndexMetadata target,
+            List<Integer> numbers,
+            Semaphore batches) {
+        this.batches = batches;
         this.context = context;
         this.source = source;
         this.group = group;
@@ -91,7 +103,8 @@ final class ShardSplit implements Runnable {
                         source.id().getNumber(),
                         e.getMessage());
                 reportUntilPhaseEnds(
-                        report().setFailure(GrpcFailures.toFailure(e).getReason()),
+                        report().setFailure(GrpcFailures.shortened(GrpcFailures.toFailure(e), 1000)
+                                .getReason()),
                         state -> is(state, Split.Phase.FILLING) || is(state, Split.Phase.HANDOFF));
             }
         } catch (InterruptedException e) {
@@ -182,37 +195,43 @@ final class ShardSplit implements Runnable {
 
     /** Returns when all in-sync copies of the new shard have the operations up to the sequence number. */
     private void forward(IndexShard shard, long end) {
-        int number = shard.id().getNumber();
-        for (long next = shard.replicationState().maxSeqNo() + 1;
-                next <= end;
-                next = shard.replicationState().maxSeqNo() + 1) {
-            List<WriteOperation> operations =
-                    cursors.computeIfAbsent(number, _ -> source.translog().cursor()).read(next, BATCH_BYTES).stream()
-                            .flatMap(record -> LogRecords.operations(record).stream())
-                            .toList();
-            if (operations.isEmpty()) {
-                throw new SearchException(
-                        ErrorCode.ILLEGAL_STATE,
-                        "log no longer has the operations that a new shard needs [" + next + "]");
+        while (shard.replicationState().maxSeqNo() < end) {
+            batches.acquireUninterruptibly();
+            try {
+                forwardBatch(shard);
+            } finally {
+                batches.release();
             }
-            // The log of the new shard copies them.
-            HeapGuard.awaitRoom(operations.stream()
-                    .mapToLong(WriteOperation::getSerializedSize)
-                    .sum());
-            context.state()
-                    .current()
-                    .indexByUuid(target.getUuid())
-                    .ifPresent(index -> shard.engine().applyMapping(index.getMapping()));
-            context.groups()
-                    .of(shard, TIMEOUT_MILLIS)
-                    .replicate(
-                            new Forwarded(
-                                    shard,
-                                    operations.stream()
-                                            .map(operation -> inShard(operation, number))
-                                            .toList()),
-                            TIMEOUT_MILLIS);
         }
+    }
+
+    private void forwardBatch(IndexShard shard) {
+        int number = shard.id().getNumber();
+        long next = shard.replicationState().maxSeqNo() + 1;
+        List<WriteOperation> operations =
+                cursors.computeIfAbsent(number, _ -> source.translog().cursor()).read(next, BATCH_BYTES).stream()
+                        .flatMap(record -> LogRecords.operations(record).stream())
+                        .toList();
+        if (operations.isEmpty()) {
+            throw new SearchException(
+                    ErrorCode.ILLEGAL_STATE, "log no longer has the operations that a new shard needs [" + next + "]");
+        }
+        // The log of the new shard copies them.
+        HeapGuard.awaitRoom(
+                operations.stream().mapToLong(WriteOperation::getSerializedSize).sum());
+        context.state()
+                .current()
+                .indexByUuid(target.getUuid())
+                .ifPresent(index -> context.pool().run(() -> shard.engine().applyMapping(index.getMapping())));
+        context.groups()
+                .of(shard, TIMEOUT_MILLIS)
+                .replicate(
+                        new Forwarded(
+                                shard,
+                                operations.stream()
+                                        .map(operation -> inShard(operation, number))
+                                        .toList()),
+                        TIMEOUT_MILLIS);
     }
 
     /** The shard may have an older document with the same id and another routing, which the operation has replaced. */

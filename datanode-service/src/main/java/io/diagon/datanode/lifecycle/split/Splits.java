@@ -13,11 +13,17 @@ import io.diagon.index.DocumentRouter;
 import io.diagon.membership.LeaderClient;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.lifecycle.Split;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Semaphore;
 
 /** Runs a {@link ShardSplit} for each primary on this node whose index is being split. Thread-safe. */
 public final class Splits {
+    private static final int BATCHES_OF_OWNER = 4;
+
+    private final Map<String, Semaphore> batches = new HashMap<>();
     private final ShardSplit.Context context;
     /** The new index and the number of the source shard. */
     private final Set<ShardKey> started = new HashSet<>();
@@ -50,7 +56,13 @@ public final class Splits {
                     Thread.ofVirtual()
                             .name("diagon-split")
                             .start(new ShardSplit(
-                                    context, shard, group, target, DocumentRouter.overlapping(source, number, target)));
+                                    context,
+                                    shard,
+                                    group,
+                                    target,
+                                    DocumentRouter.overlapping(source, number, target),
+                                    batches.computeIfAbsent(
+                                            source.getOwner(), _ -> new Semaphore(BATCHES_OF_OWNER, true))));
                 }
             }
         }

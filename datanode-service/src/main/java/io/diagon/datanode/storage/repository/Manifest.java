@@ -92,6 +92,16 @@ public record Manifest(String name, ShardManifest content) {
         return isRedefined(content.getIndex(), index, shard);
     }
 
+    /** Keeps only what {@link #lacksDefinition} reads. Otherwise each shard would hold its own old definition. */
+    public Manifest withoutDefinition(int shard) {
+        IndexMetadata index = content.getIndex();
+        IndexMetadata.Builder compared = IndexMetadata.newBuilder()
+                .setMappingVersion(index.getMappingVersion())
+                .setAliasesVersion(index.getAliasesVersion())
+                .putAllSettings(shard == 0 ? index.getSettingsMap() : Map.of());
+        return new Manifest(name, content.toBuilder().setIndex(compared).build());
+    }
+
     /** With its own blob. */
     Stream<String> blobs() {
         return Stream.concat(
