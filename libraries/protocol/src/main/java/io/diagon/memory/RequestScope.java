@@ -1,5 +1,7 @@
 package io.diagon.memory;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import java.time.Duration;
 
 /**
@@ -71,6 +73,12 @@ public class RequestScope {
      */
     public final void read(long bytes) {
         spend(HEAP_FACTOR * bytes);
+    }
+
+    /** Encodes a part of a call, and pays for it and for its copy in the call. Messages may share large parts. */
+    public final ByteString encode(MessageLite message) {
+        spend(2 * Integer.toUnsignedLong(message.getSerializedSize()));
+        return message.toByteString();
     }
 
     /** Precedes a change of documents, of a scroll or of the cluster. The request cannot start again afterwards. */

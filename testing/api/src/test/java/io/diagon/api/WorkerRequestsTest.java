@@ -6,6 +6,8 @@ import io.diagon.coordinator.core.admin.WorkloadStats;
 import io.diagon.testing.Poll;
 import io.diagon.testing.Repository;
 import io.diagon.worker.Supervisor;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -56,6 +58,17 @@ class WorkerRequestsTest extends SecureClusterTest {
                 .hasSize(1000);
         assertThat(inWorker("filtered", "POST", "/pages/_search?filter_path=took", search))
                 .hasSize(1);
+    }
+
+    @Test
+    void aSearchWithAnotherBoostForEachIndexMoves() {
+        IntStream.range(0, 9).forEach(i -> ADMIN.ok("PUT", "/boosted" + i, ""));
+        String boosts = IntStream.range(0, 9)
+                .mapToObj("{\"boosted%d\": 1%<d}"::formatted)
+                .collect(Collectors.joining(","));
+
+        inWorker("boosts", "POST", "/boosted*/_search", "{\"indices_boost\": [" + boosts + "]}");
+        ADMIN.ok("DELETE", "/boosted*", "");
     }
 
     @Test

@@ -19,6 +19,7 @@ import io.diagon.coordinator.core.search.model.SearchSlice;
 import io.diagon.coordinator.core.search.phase.SearchPlanner;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.common.ShardId;
@@ -102,6 +103,7 @@ public final class PointsInTime {
             }
         }
         ByteString listed = salt.isEmpty() ? ByteString.EMPTY : context.build().toByteString();
+        RequestScope.current().spend((long) listed.size() * plan.shards().size()); // each call has it
         ShardFanOut<SearchContext.Reader> fanOut = new ShardFanOut<>(
                 group -> request.cancellation()
                         .add(client.openReaders(

@@ -110,8 +110,7 @@ public final class AggregationReducer {
 
     private PartialAggregation merge(Aggregation aggregation, List<EncodedPartial> partials) {
         addResults(1);
-        // Merges and writers may read the definition for each bucket.
-        scope.spend((long) STEPS_PER_DEFINED_BYTE * aggregation.getSerializedSize());
+        scope.spend((long) STEPS_PER_DEFINED_BYTE * definedBytes(aggregation));
         // An automatic histogram chooses its buckets by those of all shards.
         if (!finishes && (partials.size() == 1 || aggregation.hasAutoHistogram())) {
             PartialAggregation.Builder unchanged = PartialAggregation.newBuilder();
@@ -150,6 +149,15 @@ public final class AggregationReducer {
             default -> Objects.requireNonNull(metric).merger().merge(aggregation, partials, merged);
         }
         return merged.build();
+    }
+
+    /** A merge or a writer may read so much of the definition for each bucket. Only shards read filters. */
+    private static int definedBytes(Aggregation aggregation) {
+        int bytes = aggregation.getSerializedSize() - aggregation.getFilters().getSerializedSize();
+        for (int i = 0; i < aggregation.getSubAggregationsCount(); i++) {
+            bytes -= aggregation.getSubAggregations(i).getSerializedSize();
+        }
+        return bytes;
     }
 
     /** Returns the format of the first shard that has the field. For terms, decimals win over other types. */

@@ -47,6 +47,7 @@ public final class HighlightParser {
                 Highlight.Field.Builder field = defaults.clone().setField(member.getKey());
                 member.getValue().members().forEach((key, value) -> option(key, value, field, context));
                 check(field, member.getValue());
+                context.expand(field.getHighlightQuery().getSerializedSize()); // all fields may share one
                 highlight.addFields(field);
             }
         }

@@ -2,6 +2,7 @@ package io.diagon.coordinator.core.search.model;
 
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.search.fanout.PlannedShard;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.protocol.search.ShardSearchRequest;
 import io.diagon.protocol.search.TermStatistics;
@@ -75,7 +76,7 @@ public record SearchPlan(
     public List<ByteString> encodedRequests() {
         List<ByteString> encoded = new ArrayList<>(requests.size());
         for (ShardSearchRequest each : requests) {
-            encoded.add(each.toByteString());
+            encoded.add(RequestScope.current().encode(each));
         }
         return encoded;
     }

@@ -16,6 +16,7 @@ import io.diagon.coordinator.core.search.model.ShardQueryResult;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestMemory;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.node.NodeFetchRequest;
 import io.diagon.protocol.search.ProfiledPart;
 import io.diagon.protocol.search.ShardFetchResponse;
@@ -135,7 +136,7 @@ final class FetchPhase {
 
     private PendingResult<ShardFanOut<ShardFetch>> send(List<ShardFetch> incomplete) {
         List<ByteString> specs = plan.requests().stream()
-                .map(each -> plan.request().fetchSpec(each).toByteString())
+                .map(each -> RequestScope.current().encode(plan.request().fetchSpec(each)))
                 .toList();
         boolean isAlone = plan.hasOneShardPerNode();
         ShardFanOut<ShardFetch> fanOut = new ShardFanOut<>(

@@ -42,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  * get.
  */
 public final class SearchPlanner {
+    /** Each variant has calls of its own, which repeat all other parts of the search. */
+    private static final int VARIANTS_OF_FRONT = 8;
+
     /** As in OpenSearch, equal hits are in the order of their shard's number, then of their index. */
     static final Comparator<ShardId> SHARD_ORDER =
             Comparator.comparingInt(ShardId::getNumber).thenComparing(ShardId::getIndexName);
@@ -163,9 +166,11 @@ public final class SearchPlanner {
         List<ShardSearchRequest> requests = new ArrayList<>(variants.size());
         RequestScope scope = RequestScope.current();
         scope.spend(SEARCH_BYTES + (long) SHARD_BYTES * shards.size());
+        if (variants.size() > VARIANTS_OF_FRONT) {
+            scope.preferWorker();
+        }
         for (Variant variant : variants) {
             requests.add(shardRequest(request, shards, variant));
-            scope.spend(2L * requests.getLast().getSerializedSize()); // its encoding, and that in the call
         }
         return new SearchPlan(request, shards, requests, 0);
     }
@@ -293,7 +298,10 @@ public final class SearchPlanner {
                 && !request.hasMinScore()
                 && request.getAggregationsList().stream()
                         .noneMatch(each -> each.hasTable() && !each.getTable().getIsGrouped())
-                && !request.toByteString().toString(StandardCharsets.ISO_8859_1).contains("now");
+                && !RequestScope.current()
+                        .encode(request)
+                        .toString(StandardCharsets.ISO_8859_1)
+                        .contains("now");
     }
 
     private static Query boosted(Query query, float boost) {
