@@ -21,7 +21,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
@@ -38,6 +41,18 @@ import org.slf4j.MDC;
  */
 final class RestDispatcher {
     private static final Logger LOG = LoggerFactory.getLogger(RestDispatcher.class);
+    /**
+     * A platform thread waits for the worker in the kernel. A virtual one also wakes two pollers and a carrier,
+     * which took 6 % of a short SQL query. It needs less memory, so it takes the further requests.
+     */
+    private static final Executor RELAYS = new ThreadPoolExecutor(
+            0,
+            32,
+            1,
+            TimeUnit.MINUTES,
+            new SynchronousQueue<>(),
+            Thread.ofPlatform().name("diagon-relay-", 0).daemon().factory(),
+            (relay, _) -> Thread.startVirtualThread(relay));
 
     private final RestRoutes routes;
     private final RestMetrics metrics;
@@ -262,7 +277,7 @@ final class RestDispatcher {
             out.allowChunks(true);
             cause = null;
             trace.inject(request.headers()::set);
-            Thread.startVirtualThread(() -> {
+            RELAYS.execute(() -> {
                 front.memory().close();
                 CurrentUser.run(body.memory().user(), relay);
             });
