@@ -161,7 +161,7 @@ class PackedLongs {
   }
   // The next header can be read too.
   [[gnu::always_inline]] const PackedHeader* header_at(uint64_t block) const {
-    if (block > size_ / 128) fail();
+    if (block > size_ / kPackedBlock) fail();
     if (groups_ != nullptr) {
       const PackedGroup& group = groups_[block / 32];
       section_.need(&group, sizeof(group));
