@@ -8,8 +8,9 @@
 namespace diagon {
 
 // Bounds the recursion over the input of users. Every function that calls itself once for each level or each element
-// of a request or a document begins with a guard. All guards of a thread count together, so recursions within each
-// other are bounded too. A count, unlike the free stack, gives the same answer on every copy and in every build.
+// of a request or a document begins with a guard, and so does a loop that nests its own result. All guards of a thread
+// count together, so recursions within each other are bounded too. A count, unlike the free stack, gives the same
+// answer on every copy and in every build.
 class DepthGuard {
  public:
   // A level of scorers or aggregators keeps up to 50 KiB of batches on the stack. So the host searches on threads with

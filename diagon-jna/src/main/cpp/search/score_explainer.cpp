@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/depth_guard.h"
 #include "query/compiler.h"
 #include "query/explain.h"
 #include "search/searcher.h"
@@ -48,6 +49,7 @@ void ScoreExplainer::find_windows(const v1::FetchSpec& spec) {
 
 void ScoreExplainer::add(size_t segment, uint32_t doc, v1::FetchedDocument& out) const {
   if (query_ == nullptr) return;
+  const DepthGuard guard("the explanation", 2 * static_cast<int>(rescorers_.size()));  // each wraps it twice
   v1::Explanation& explanation = *out.mutable_explanation();
   explain(*query_, segment, doc, explanation);
   for (size_t i = 0; i < rescorers_.size(); ++i)

@@ -3,6 +3,7 @@ package io.diagon.api;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.testing.ClusterContents;
+import java.util.Collections;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -134,5 +135,14 @@ class StateLimitsTest extends SharedClusterTest {
         assertBadRequest("POST", "/none*/_search", """
             {"aggs": {"h": {"date_histogram": {"field": "d", "fixed_interval": 5999999999999999999,
               "extended_bounds": {"min": -1, "max": 0}}}}}""", "does not support");
+    }
+
+    @Test
+    void rescorersCountAsLevelsOfAnExplanation() {
+        rest.put("/first/_doc/1?refresh", "{}");
+        String rescorers =
+                String.join(",", Collections.nCopies(300, "{\"query\": {\"rescore_query\": {\"match_all\": {}}}}"));
+
+        assertBadRequest("POST", "/first/_search?explain", "{\"rescore\": [" + rescorers + "]}", "too deeply");
     }
 }
