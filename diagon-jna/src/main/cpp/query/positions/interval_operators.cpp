@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "base/cancellation.h"
 #include "query/positions/heap.h"
 #include "query/positions/operators.h"
 
@@ -33,6 +34,8 @@ void any_of(IntervalInputs inputs, Intervals& out) {
 
 // Moves the inputs behind the first one forward until each begins after the end of the one before it.
 bool follow(IntervalInputs inputs, SmallArray<size_t>& at) {
+  CancellationScope::spend(inputs.size());
+
   for (size_t i = 1; i < inputs.size(); ++i) {
     int32_t end = (*inputs[i - 1])[at[i - 1]].end;
     while (at[i] < inputs[i]->size() && (*inputs[i])[at[i]].start <= end) ++at[i];
@@ -124,6 +127,8 @@ void phrase(IntervalInputs inputs, Intervals& out) {
 
 void repeat(const Intervals& input, size_t times, Intervals& out) {
   for (size_t i = 0; i + times <= input.size(); ++i) {
+    CancellationScope::spend(times);
+
     int32_t start = input[i].start, end = input[i + times - 1].end, width = 0;
     // Lucene's RepeatingIntervalsSource also subtracts the end from the start. A single term has width 1 either way.
     for (size_t k = i; k < i + times; ++k) width += input[k].start - input[k].end + 1;

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <limits>
 
+#include "base/cancellation.h"
 #include "query/positions/heap.h"
 #include "query/positions/operators.h"
 
@@ -17,6 +18,8 @@ void near_in_order(IntervalInputs inputs, int32_t slop, Intervals& out) {
   for (const Interval& first : *inputs[0]) {
     int32_t end = first.end;
     int64_t width = 0;
+    CancellationScope::spend(inputs.size());
+
     for (size_t i = 1; i < inputs.size(); ++i) {
       const Intervals& input = *inputs[i];
       // As in Lucene's NearSpansOrdered, an input never moves back and offers only its first span that fits. This takes

@@ -90,6 +90,8 @@ class HighlightTermCollector final : public QueryVisitor {
     std::vector<HighlightPhrase> joined;
     auto join = [&](const FieldDef* field, const Terms& first, const Terms& second, uint32_t slop) {
       for (size_t shared = std::min(first.size(), second.size()) - 1; shared > 0; --shared) {
+        CancellationScope::spend(shared);
+
         auto rest = second.begin() + static_cast<std::ptrdiff_t>(shared);
         if (renumbered.size() > keys.size() + kMaxClauses ||
             !std::equal(second.begin(), rest, first.end() - (rest - second.begin())))

@@ -33,6 +33,8 @@ void each_ordered_match(const HighlightPhrase& phrase, const std::vector<std::ve
                         bool exact_gaps, const OnPhraseMatch& on_match) {
   for (std::vector<size_t> next(places.size()); next[0] < places[0].size(); ++next[0]) {
     const uint32_t start = places[0][next[0]];
+    CancellationScope::spend(places.size());
+
     uint32_t last = start;
     for (size_t i = 1; i < places.size(); ++i) {
       const uint32_t step = phrase.positions[i] - phrase.positions[i - 1];
@@ -55,6 +57,8 @@ void each_sloppy_match(const HighlightPhrase& phrase, const std::vector<std::vec
   // The first term moves on. Of several at one position, Lucene moves the one that has moved last.
   for (size_t first = 0; next[first] < places[first].size(); ++next[first]) {
     last = std::max(last, places[first][next[first]]);
+    CancellationScope::spend(places.size());
+
     for (size_t i = 0; i < places.size(); ++i) {
       if (places[i][next[i]] < places[first][next[first]]) first = i;
     }
