@@ -1,4 +1,5 @@
 #include "aggregate/bucket_ords.h"
+#include "base/hash.h"
 
 #include <algorithm>
 #include <numeric>
@@ -18,9 +19,8 @@ void BucketOrds::make_row(uint32_t owner) {
 }
 
 size_t BucketOrds::slot_of(uint32_t owner, int64_t key) const noexcept {
-  uint64_t hash =
-      (static_cast<uint64_t>(key) ^ (static_cast<uint64_t>(owner) * 0x9E3779B97F4A7C15)) * 0xBF58476D1CE4E5B9;
-  return (hash ^ (hash >> 29)) & (slots_.size() - 1);
+  uint64_t hash = static_cast<uint64_t>(key) ^ (static_cast<uint64_t>(owner) * 0x9E3779B97F4A7C15);
+  return mix_bits(hash ^ kHashSeed) & (slots_.size() - 1);
 }
 
 uint32_t BucketOrds::find_or_add_hashed(uint32_t owner, int64_t key) {

@@ -7,6 +7,7 @@
 
 #include "aggregate/aggregator.h"
 #include "aggregate/key_source.h"
+#include "base/hash.h"
 
 namespace diagon {
 
@@ -159,7 +160,7 @@ class KeyTable {
 
  private:
   size_t slot_of(const uint64_t* key) const noexcept {
-    uint64_t hash = 0;
+    uint64_t hash = kHashSeed;
     for (size_t i = 0; i < words_; ++i) hash = (hash ^ key[i]) * 0x9E3779B97F4A7C15 ^ (hash >> 29);
     hash = (hash ^ (hash >> 32)) * 0xBF58476D1CE4E5B9;
     return (hash ^ (hash >> 29)) & (slots_.size() - 1);

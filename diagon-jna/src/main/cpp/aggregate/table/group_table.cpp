@@ -75,8 +75,7 @@ void GroupTable::probe(size_t rows, uint32_t* numbers) {
   uint64_t* slots = slots_.data();
   std::array<uint64_t, kProgramRows + kAhead> hashes;
   // Without a seed, keys that count from 1 have the hashes of their partition, and crowd into its range of the slots.
-  constexpr uint64_t kSeed = 0x9e3779b97f4a7c15;
-  std::fill_n(hashes.begin(), rows + kAhead, kSeed);
+  std::fill_n(hashes.begin(), rows + kAhead, kHashSeed);
   for (size_t word = 0; word < words; ++word) {
     for (size_t i = 0; i < rows; ++i) hashes[i] = mix_bits(hashes[i] + batch_[word][i] + 1);
   }
