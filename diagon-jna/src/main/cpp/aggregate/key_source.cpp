@@ -360,7 +360,7 @@ class CodeReader final : public KeySource {
   }
 
   std::optional<std::pair<uint64_t, uint64_t>> bounds(uint32_t first, uint32_t last) override {
-    if (!values_.ascends || column_ == nullptr || !column_->is_dense()) return std::nullopt;
+    if (!skips_ || column_ == nullptr || !column_->is_dense()) return std::nullopt;
     const CodeBounds bounds = column_->zones->of_docs(first, last);
     std::pair<uint64_t, uint64_t> codes;
     values_.code_of(column_->value_of(bounds.least), codes.first);
@@ -369,8 +369,7 @@ class CodeReader final : public KeySource {
   }
 
   bool mark_between(CodeBounds range, uint32_t from, uint32_t size, uint64_t* words) override {
-    if (!values_.ascends || missing_ || column_ == nullptr || column_->multi_valued() || !column_->is_narrow())
-      return false;
+    if (!skips_ || missing_ || column_ == nullptr || column_->multi_valued() || !column_->is_narrow()) return false;
     auto code_of = [this](uint64_t stored) {
       uint64_t code = 0;
       values_.code_of(column_->value_of(stored), code);
@@ -406,6 +405,8 @@ class CodeReader final : public KeySource {
 
   ValuesSource source_;
   Codes values_;
+  // Zones include hidden values, which the time of a search would tell.
+  const bool skips_ = values_.ascends && !source_.hides_documents();
   std::optional<uint64_t> missing_;
   const Column* column_ = nullptr;
 };

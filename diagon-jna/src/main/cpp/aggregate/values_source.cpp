@@ -117,7 +117,7 @@ const Column* ValuesSource::column(size_t segment) const {
 }
 
 std::optional<ValuesSource::Bounds> ValuesSource::bounds(Column::Kind kind) const {
-  if (kind_ != kind || is_streamed() || context_.snapshot.hides_documents()) return std::nullopt;
+  if (kind_ != kind || is_streamed() || hides_documents()) return std::nullopt;
   Bounds all{missing_.value_or(INT64_MAX), missing_.value_or(INT64_MIN), 0};
   bool any = missing_.has_value();
   for (size_t segment = 0; segment < context_.snapshot.segment_count(); ++segment) {

@@ -60,6 +60,7 @@ class ValuesSource {
     int64_t min, max;  // column values, including the missing value
     uint64_t docs_with_value;
   };
+  bool hides_documents() const { return context_.snapshot.hides_documents(); }
   // Covers all segments. Empty if there is no value, or if the values are streamed or have another kind.
   // Also empty if documents are hidden, because the memory of a request would tell their values.
   std::optional<Bounds> bounds(Column::Kind kind = Column::Kind::kLong) const;

@@ -2,6 +2,7 @@
 
 #include <bit>
 
+#include "base/cancellation.h"
 #include "postings/inverted_reader.h"
 
 namespace diagon {
@@ -45,7 +46,8 @@ BestCompletions::BestCompletions(const InvertedField& field, bool has_contexts)
     : field_(field), has_contexts_(has_contexts), terms_(field.stored().dictionary()) {}
 
 void BestCompletions::search(OrdinalRange range, Collector& collector) {
-  if (range.size() <= 4 * kTermsPerBlock) return scan(range, collector);
+  // Hidden inputs would decide which blocks are read, and so which contexts a restricted user gets.
+  if (range.size() <= 4 * kTermsPerBlock || &field_ != &field_.stored()) return scan(range, collector);
   tree_ = field_.stored().summary(InvertedReader::kBestCompletions, [this](const TermDictionary& dictionary) {
     std::vector<uint32_t> tree(4 * std::bit_ceil(dictionary.size() / kTermsPerBlock + size_t{1}));
     TermIterator terms(dictionary);
@@ -72,6 +74,7 @@ void BestCompletions::descend(size_t node, uint64_t first, uint64_t count, Ordin
 
 void BestCompletions::scan(OrdinalRange range, Collector& collector) {
   for (uint32_t ordinal = range.begin; ordinal < range.end; ++ordinal) {
+    CancellationScope::spend(1);
     terms_.seek_ordinal(ordinal);
     collector.collect(completion_of_term(terms_.term(), has_contexts_), ordinal);
   }
