@@ -348,8 +348,8 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
                             > MAX_INLINE_MERGE_BYTES;
             return switch (isLongMerge ? pool.call(work) : work.get()) {
                 case UpdateTranslator.Write write -> {
-                    // The source counts twice: the log or the response has a copy.
-                    long bytes = 2L * write.operation().getSource().size();
+                    // The operation counts twice: the log or the response has a copy.
+                    long bytes = 2L * write.operation().getSerializedSize();
                     part.add(bytes, LABEL);
                     if (update.getReturnSource() || update.getTranslateOnly()) {
                         response.add(bytes, LABEL);
