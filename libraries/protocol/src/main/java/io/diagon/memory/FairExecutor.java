@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -260,12 +261,15 @@ public final class FairExecutor implements Executor, AutoCloseable {
         }
     }
 
-    /** The tasks that wait. A thread may take one at the same time. */
-    public synchronized List<Runnable> waiting() {
-        return groups.values().stream()
-                .flatMap(group -> group.waiting.stream())
-                .map(job -> job.task)
-                .toList();
+    /** Takes these tasks out of the queues and returns them. They do not run. The test runs under the pool's lock. */
+    public synchronized List<Runnable> removeWaiting(Predicate<Runnable> test) {
+        List<Runnable> removed = new ArrayList<>();
+        for (Group group : groups.values()) {
+            group.waiting.removeIf(job -> test.test(job.task) && removed.add(job.task));
+        }
+        groups.values().removeIf(group -> group.running.isEmpty() && group.waiting.isEmpty());
+        queued.addAndGet(-removed.size());
+        return removed;
     }
 
     /** The configured size, without spare threads. */
@@ -301,11 +305,7 @@ public final class FairExecutor implements Executor, AutoCloseable {
     public void close(Duration limit) throws InterruptedException {
         shutdown();
         if (!terminated.await(limit.toNanos(), TimeUnit.NANOSECONDS)) {
-            synchronized (this) {
-                groups.values().forEach(group -> group.waiting.clear());
-                groups.values().removeIf(group -> group.running.isEmpty());
-                queued.set(0);
-            }
+            removeWaiting(_ -> true);
         }
     }
 

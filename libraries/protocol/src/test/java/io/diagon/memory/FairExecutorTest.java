@@ -108,4 +108,20 @@ class FairExecutorTest {
         assertThatThrownBy(() -> submit("greedy")).isInstanceOf(RejectedExecutionException.class);
         submit("other");
     }
+
+    @Test
+    void aRemovedTaskFreesItsPlaceAndDoesNotRun() {
+        CompletableFuture<Boolean> end = new CompletableFuture<>();
+        CompletableFuture<Boolean> hasRun = new CompletableFuture<>();
+        Runnable expired = () -> hasRun.complete(true);
+        try (FairExecutor pool = withSpareThreads()) {
+            pool.execute(end::join);
+            pool.execute(expired);
+            List<Runnable> removed = pool.removeWaiting(expired::equals);
+            end.complete(true);
+            assertThat(removed).containsExactly(expired);
+            assertThat(pool.queued()).isZero();
+        }
+        assertThat(hasRun).isNotDone();
+    }
 }

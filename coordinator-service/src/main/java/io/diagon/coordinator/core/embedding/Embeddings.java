@@ -200,7 +200,7 @@ public final class Embeddings implements TextEmbedder, AutoCloseable {
     public void close() {
         for (FairExecutor threads : List.of(queryThreads, remoteThreads, localThreads)) {
             threads.shutdown();
-            for (Runnable waiting : threads.waiting()) {
+            for (Runnable waiting : threads.removeWaiting(_ -> true)) {
                 if (waiting instanceof Future<?> batch) {
                     batch.cancel(false);
                 }

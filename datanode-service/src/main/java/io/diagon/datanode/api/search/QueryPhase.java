@@ -37,7 +37,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Gatherers;
@@ -98,14 +98,14 @@ public final class QueryPhase {
      */
     public void failExpired() {
         long now = System.nanoTime();
-        Consumer<Runnable> expire = task -> {
-            if (task instanceof Task queued && queued.queries.getFirst().shared.expired(now)) {
-                queued.queries.forEach(query -> query.answer(query::timedOut));
+        Predicate<Runnable> hasExpired = task ->
+                task instanceof Task queued && queued.queries.getFirst().shared.expired(now);
+        for (WorkerPool threads : List.of(pool, pool.orRemote(true), scripts.threads())) {
+            // The answer releases the account of the request, so the queue must not keep the request.
+            for (Runnable task : threads.removeWaiting(hasExpired)) {
+                ((Task) task).queries.forEach(query -> query.answer(query::timedOut));
             }
-        };
-        pool.forEachQueued(expire);
-        pool.orRemote(true).forEachQueued(expire);
-        scripts.threads().forEachQueued(expire);
+        }
     }
 
     /**

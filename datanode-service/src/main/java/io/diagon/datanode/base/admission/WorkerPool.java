@@ -8,6 +8,7 @@ import io.diagon.memory.FairExecutor;
 import io.diagon.memory.Ledger;
 import io.diagon.script.sandbox.SandboxThread;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
@@ -18,7 +19,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -231,9 +232,9 @@ public final class WorkerPool implements AutoCloseable {
         return executor.queued();
     }
 
-    /** Calls the action for each task that waits in the queue. A thread may take the task at the same time. */
-    public void forEachQueued(Consumer<Runnable> action) {
-        executor.waiting().forEach(action);
+    /** See {@link FairExecutor#removeWaiting}. */
+    public List<Runnable> removeWaiting(Predicate<Runnable> test) {
+        return executor.removeWaiting(test);
     }
 
     /** The approximate number of threads that run a task now. */
