@@ -40,6 +40,9 @@ import java.util.stream.Stream;
  * be older than a write, even to an idle or read-only index.
  */
 final class CanMatchPhase {
+    /** A few hundred ranges. A data node parses them on its event loop, and evaluates them without a deadline. */
+    private static final int MAX_RANGES_BYTES = 16 << 10;
+
     private final QueryPhase queryPhase;
 
     CanMatchPhase(QueryPhase queryPhase) {
@@ -56,6 +59,9 @@ final class CanMatchPhase {
         }
         long start = System.nanoTime();
         Query ranges = allRequiredRanges(search.getQuery());
+        if (ranges.getSerializedSize() > MAX_RANGES_BYTES) {
+            return query.apply(run);
+        }
         // Only the query waits for a failover.
         Set<Integer> unassigned = plan.shards().stream()
                 .filter(shard -> shard.copies().isEmpty())
