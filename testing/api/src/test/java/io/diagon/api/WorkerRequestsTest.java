@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.diagon.coordinator.core.admin.WorkloadStats;
 import io.diagon.testing.Poll;
 import io.diagon.testing.Repository;
+import io.diagon.testing.RestClient;
 import io.diagon.worker.Supervisor;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -123,6 +124,10 @@ class WorkerRequestsTest extends SecureClusterTest {
     void namesThatOtherPartsRepeatAreShort() {
         String name = "a".repeat(2000);
 
+        assertThat(new RestClient(URL, LOGIN)
+                        .send("GET", "/pages/_search", "", "securitytenant", name)
+                        .text())
+                .contains("a tenant has more than");
         assertThat(ADMIN.send("PUT", "/pages/_settings", "{\"" + name + "\": {\"b\": 1}}")
                         .body())
                 .contains("the name of a setting has more than");

@@ -43,6 +43,9 @@ public record Access(
     /** For a request without a login. It permits nothing. */
     public static final Access GUEST = withoutLogin(Identity.of("guest", "", Privileges.of(Set.of())), Action.LOGIN);
 
+    /** Each item of a request may repeat it. */
+    private static final int MAX_TENANT_LENGTH = 255;
+
     private static Access withoutLogin(Identity user, Action action) {
         return new Access(user, UnaryOperator.identity(), "", action, _ -> {}, _ -> {}, ComplianceLog.NONE);
     }
@@ -56,6 +59,9 @@ public record Access(
             Consumer<String> denials,
             Consumer<String> targets,
             ComplianceLog compliance) {
+        if (tenant.length() > MAX_TENANT_LENGTH) {
+            throw SearchException.invalid("a tenant has more than [" + MAX_TENANT_LENGTH + "] characters");
+        }
         Access access = new Access(user, renewal, tenant, action.onIndices(), denials, targets, compliance);
         access.require(action);
         return access;
