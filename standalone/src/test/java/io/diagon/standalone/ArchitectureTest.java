@@ -27,6 +27,7 @@ import io.diagon.coordinator.http.RestEndpoint;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -228,6 +229,17 @@ class ArchitectureTest {
                 .filteredOn(code -> code.getName().equals(method))
                 .isNotEmpty()
                 .allMatch(ArchitectureTest::requiresWorker);
+    }
+
+    @Test
+    void theParsersOfRequestsUseNoQuadraticLowerCase() {
+        noClasses()
+                .that()
+                .resideInAnyPackage("..coordinator..", "..master..", "..dsl..", "io.diagon.settings", "io.diagon.index")
+                .should()
+                .callMethod(String.class, "toLowerCase", Locale.class)
+                .because("LowerCase is linear")
+                .check(ALL);
     }
 
     @Test

@@ -4,6 +4,7 @@ import io.diagon.dsl.json.DocumentJson;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestScope;
+import io.diagon.text.LowerCase;
 import io.netty.buffer.Unpooled;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpRequest;
@@ -11,7 +12,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 import java.util.Map;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.Inflater;
@@ -75,9 +75,7 @@ record BodyDecoder(String encoding, ContentFormat format) {
             body.add(Unpooled.wrappedBuffer(source.getBytes(StandardCharsets.UTF_8)));
             return new BodyDecoder(IDENTITY, format);
         }
-        String encoding = request.headers()
-                .get(HttpHeaderNames.CONTENT_ENCODING, IDENTITY)
-                .toLowerCase(Locale.ROOT);
+        String encoding = LowerCase.of(request.headers().get(HttpHeaderNames.CONTENT_ENCODING, IDENTITY));
         if (!encoding.equals(IDENTITY) && !encoding.equals("gzip") && !encoding.equals("deflate")) {
             throw SearchException.invalid("content encoding is not supported [" + encoding + "]");
         }

@@ -100,7 +100,7 @@ enum ContentFormat {
         }
         return factory.createParser(
                 ObjectReadContext.empty(), new InputStreamReader(in, StandardCharsets.UTF_8.newDecoder()) {
-                    /** SnakeYAML reads beyond its buffer if that ends within a surrogate pair. */
+                    // SnakeYAML reads beyond its buffer if that ends within a surrogate pair.
                     @Override
                     public int read(char[] buffer, int offset, int length) throws IOException {
                         return super.read(buffer, offset, length > 1 ? length - 1 : length);

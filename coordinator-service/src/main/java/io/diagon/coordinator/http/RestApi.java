@@ -1,7 +1,7 @@
 package io.diagon.coordinator.http;
 
+import io.diagon.text.LowerCase;
 import java.util.List;
-import java.util.Locale;
 
 /** Groups of routes that metrics report together, because they do the same kind of work. */
 enum RestApi {
@@ -24,7 +24,7 @@ enum RestApi {
     OTHER;
 
     String label() {
-        return name().toLowerCase(Locale.ROOT);
+        return LowerCase.of(name());
     }
 
     /** @param path a template such as {@code /{index}/_doc/{id}} */

@@ -9,6 +9,7 @@ import io.diagon.coordinator.core.tasks.TaskRegistry;
 import io.diagon.protocol.worker.ForwardedRequest;
 import io.diagon.protocol.worker.ResponsePart;
 import io.diagon.settings.ClusterSettings;
+import io.diagon.text.LowerCase;
 import io.diagon.tracing.Tracing;
 import io.diagon.worker.CancelReason;
 import io.diagon.worker.FrameSocket;
@@ -18,7 +19,6 @@ import io.netty.handler.codec.http.HttpRequest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
-import java.util.Locale;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.IntConsumer;
@@ -148,7 +148,7 @@ public final class WorkerRequests {
                 .setAction(task.action())
                 .setOnlyDecodes(onlyDecodes);
         for (String name : request.head.headers().names()) {
-            if (!CREDENTIALS.contains(name.toLowerCase(Locale.ROOT))) {
+            if (!CREDENTIALS.contains(LowerCase.of(name))) {
                 head.putHeaders(name, request.head.headers().get(name));
             }
         }

@@ -14,10 +14,10 @@ import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.mapping.SemanticMapping;
+import io.diagon.text.LowerCase;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -203,8 +203,8 @@ public final class FieldCatalog {
                 ValueFormatter.checkPattern(pattern, false);
             case OBJECT, NESTED, ALIAS -> {}
             default ->
-                throw SearchException.invalid("Field [" + field + "] of type ["
-                        + type.name().toLowerCase(Locale.ROOT) + "] does not support custom formats");
+                throw SearchException.invalid("Field [" + field + "] of type [" + LowerCase.of(type.name())
+                        + "] does not support custom formats");
         }
     }
 }

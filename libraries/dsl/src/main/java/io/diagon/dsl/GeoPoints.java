@@ -5,9 +5,9 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.common.GeoPoint;
 import io.diagon.protocol.common.Value;
+import io.diagon.text.LowerCase;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -132,7 +132,7 @@ public final class GeoPoints {
 
     /** Reads a {@code distance_type}. Fails with ILLEGAL_ARGUMENT unless it is {@code arc} or {@code plane}. */
     public static boolean isPlane(Json type) {
-        return switch (type.asText().toLowerCase(Locale.ROOT)) {
+        return switch (LowerCase.of(type.asText())) {
             case "plane" -> true;
             case "arc" -> false;
             default -> throw type.invalid("No geo distance for [" + type.text() + "]");
@@ -217,7 +217,7 @@ public final class GeoPoints {
 
     /** The length of a unit in meters. */
     public static double unit(Json value) {
-        Double meters = metersOf(value.asText().toLowerCase(Locale.ROOT));
+        Double meters = metersOf(LowerCase.of(value.asText()));
         if (meters == null) {
             throw value.invalid("No distance unit match [" + value.asText() + "]");
         }
@@ -232,7 +232,7 @@ public final class GeoPoints {
     public static double distance(Json value, double unitMeters) {
         Matcher distance = DISTANCE.matcher(value.asText());
         if (distance.matches()) {
-            String name = distance.group(2).toLowerCase(Locale.ROOT);
+            String name = LowerCase.of(distance.group(2));
             Double unit = name.isEmpty() ? Double.valueOf(unitMeters) : metersOf(name);
             if (unit != null) {
                 try {

@@ -1,12 +1,12 @@
 package io.diagon.index;
 
 import io.diagon.protocol.mapping.FieldType;
+import io.diagon.text.LowerCase;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 
@@ -51,7 +51,7 @@ public record FieldDeclaration(
 
     /** The name in a mapping. */
     public String name() {
-        return type.name().toLowerCase(Locale.ROOT);
+        return LowerCase.of(type.name());
     }
 
     /** Parameters such as {@code doc_values} can change the answer for a field. */

@@ -1,7 +1,7 @@
 package io.diagon.index;
 
+import io.diagon.text.LowerCase;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
 
 /** The parameters of fields. {@link FieldDeclarations} says which type has which, partly by ranges of this order. */
@@ -95,7 +95,7 @@ public enum FieldParameter {
 
     /** The name in a mapping. */
     public String key() {
-        return name().toLowerCase(Locale.ROOT);
+        return LowerCase.of(name());
     }
 
     /** Values as JSON, which suit every type that has the parameter. */

@@ -2,8 +2,8 @@ package io.diagon.index;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.text.LowerCase;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 
 /** Checks the names of indices and aliases. */
 public final class IndexNames {
@@ -15,7 +15,7 @@ public final class IndexNames {
     /** An index name must be a valid alias name in lowercase. Fails with {@code INVALID_INDEX_NAME}. */
     public static void check(String name) {
         checkAlias(name);
-        if (!name.toLowerCase(Locale.ROOT).equals(name)) {
+        if (!LowerCase.of(name).equals(name)) {
             throw invalid(name, "must be lowercase");
         }
     }

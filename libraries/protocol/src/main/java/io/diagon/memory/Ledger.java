@@ -1,11 +1,11 @@
 package io.diagon.memory;
 
 import io.diagon.protocol.shard.WorkloadUsage;
+import io.diagon.text.LowerCase;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -44,7 +44,7 @@ public final class Ledger {
 
         /** The name in statistics and metrics. */
         public String label() {
-            return name().toLowerCase(Locale.ROOT);
+            return LowerCase.of(name());
         }
 
         /** Whether the share of memory of a group applies. */

@@ -4,7 +4,7 @@ import static io.diagon.error.SearchException.invalid;
 
 import com.google.common.primitives.Doubles;
 import io.diagon.error.SearchException;
-import java.util.Locale;
+import io.diagon.text.LowerCase;
 
 /**
  * Parses sizes such as {@code 512mb}. Like OpenSearch it accepts only whole numbers. Each unit is 1,024 times the
@@ -21,7 +21,7 @@ public final class ByteSizeValues {
      * @return the size in bytes; -1 for {@code -1}
      */
     public static long parse(String text, String setting) {
-        String value = text.strip().toLowerCase(Locale.ROOT);
+        String value = LowerCase.of(text.strip());
         for (int unit = 0; unit < SUFFIXES.length; unit++) {
             for (String suffix : SUFFIXES[unit]) {
                 if (value.endsWith(suffix)) {

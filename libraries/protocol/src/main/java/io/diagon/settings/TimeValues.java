@@ -3,9 +3,9 @@ package io.diagon.settings;
 import static io.diagon.error.SearchException.invalid;
 
 import com.google.common.primitives.Doubles;
+import io.diagon.text.LowerCase;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 
 /** Parses durations such as {@code 100ms}, {@code 30s} or {@code 1m}. Like OpenSearch it accepts only whole numbers. */
@@ -30,7 +30,7 @@ public final class TimeValues {
      */
     public static Duration parse(String text, String setting) {
         String stripped = text.strip();
-        String value = stripped.toLowerCase(Locale.ROOT);
+        String value = LowerCase.of(stripped);
         for (Unit unit : UNITS) {
             // An upper-case M would mean months.
             if (value.endsWith(unit.suffix) && !(unit.unit == TimeUnit.MINUTES && stripped.endsWith("M"))) {

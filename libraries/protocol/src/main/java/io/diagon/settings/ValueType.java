@@ -3,6 +3,7 @@ package io.diagon.settings;
 import static io.diagon.error.SearchException.invalid;
 
 import io.diagon.error.SearchException;
+import io.diagon.text.LowerCase;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -91,13 +92,13 @@ public interface ValueType<T> {
         String allowed = String.join(", ", choices);
         return oneOf(
                 "unknown value for [%2$s] must be one of [" + allowed + "] but was: %1$s",
-                Set.of(allowed.toLowerCase(Locale.ROOT).split(", ")));
+                Set.of(LowerCase.of(allowed).split(", ")));
     }
 
     /** @param message the format of the error message; its arguments are the value and the name of the setting */
     static ValueType<String> oneOf(String message, Set<String> allowed) {
         return (text, setting) -> {
-            String choice = text.toLowerCase(Locale.ROOT);
+            String choice = LowerCase.of(text);
             if (!allowed.contains(choice)) {
                 throw invalid(String.format(Locale.ROOT, message, text, setting));
             }

@@ -11,9 +11,9 @@ import io.diagon.protocol.cluster.RerouteCommand;
 import io.diagon.protocol.cluster.RerouteCommand.Step;
 import io.diagon.protocol.cluster.RerouteResponse;
 import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.text.LowerCase;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
@@ -234,7 +234,7 @@ final class RerouteCommands {
     }
 
     private static String name(Step step) {
-        return step.getType().name().toLowerCase(Locale.ROOT);
+        return LowerCase.of(step.getType().name());
     }
 
     private static SearchException rejected(Step step, String reason) {

@@ -14,10 +14,10 @@ import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.mapping.VectorMapping;
+import io.diagon.text.LowerCase;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -265,6 +265,6 @@ public final class MappingMerge {
     }
 
     private static String name(FieldType type) {
-        return type.name().toLowerCase(Locale.ROOT);
+        return LowerCase.of(type.name());
     }
 }

@@ -15,8 +15,8 @@ import io.diagon.protocol.cluster.ResizeCommand;
 import io.diagon.protocol.lifecycle.RecoverySource;
 import io.diagon.settings.IndexSettingRules;
 import io.diagon.settings.IndexSettings;
+import io.diagon.text.LowerCase;
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.IntStream;
 
@@ -60,7 +60,7 @@ public final class Resize {
                             state, source, DocumentRouter.overlapping(target.build(), shard, source), false)
                     .isEmpty()) {
                 throw illegalState("index " + source.getName() + " must have all shards allocated on the same node to "
-                        + command.getType().name().toLowerCase(Locale.ROOT) + " index");
+                        + LowerCase.of(command.getType().name()) + " index");
             }
         }
         return IndexCreation.add(state, target, "INDEX_CREATED", nowMillis);

@@ -131,15 +131,10 @@ public final class StateLimits {
                     || decision.records().stream().anyMatch(ClusterRecord::hasRoutingPut)) {
                 // The new fields of one owner must not take the room of the others.
                 StateSize most = new StateSize(0, 0, memory * 4 / 5, 0);
-                require(
-                        Ledger.Item.SHARD_BYTES,
-                        memory,
-                        Maps.transformEntries(
-                                held,
-                                (owner, size) -> added.containsKey(owner) || size.shardBytes() < most.shardBytes()
-                                        ? size
-                                        : most),
-                        added);
+                Map<String, StateSize> counted = new HashMap<>(held);
+                counted.replaceAll((owner, size) ->
+                        added.containsKey(owner) || size.shardBytes() < most.shardBytes() ? size : most);
+                require(Ledger.Item.SHARD_BYTES, memory, counted, added);
             }
         }
         require(Ledger.Item.CODE_BYTES, MAX_CODE_BYTES, held, added);

@@ -14,8 +14,8 @@ import io.diagon.protocol.cluster.IndexTemplate;
 import io.diagon.protocol.cluster.IndexTemplate.Kind;
 import io.diagon.protocol.cluster.PutTemplateCommand;
 import io.diagon.protocol.mapping.IndexMapping;
+import io.diagon.text.LowerCase;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 
 /** Decides changes of the templates for new indices. Existing indices never change with a template. */
@@ -65,7 +65,7 @@ public final class TemplateChanges {
         if (name.startsWith("_")) {
             throw invalid(template, "name must not start with '_'");
         }
-        if (!name.toLowerCase(Locale.ROOT).equals(name)) {
+        if (!LowerCase.of(name).equals(name)) {
             throw invalid(template, "name must be lower cased");
         }
         for (String pattern : template.getIndexPatternsList()) {

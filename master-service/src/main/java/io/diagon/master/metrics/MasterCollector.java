@@ -13,13 +13,13 @@ import io.diagon.metrics.ServiceCollector;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.text.LowerCase;
 import io.prometheus.metrics.model.registry.MultiCollector;
 import io.prometheus.metrics.model.snapshots.MetricSnapshots;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -124,7 +124,7 @@ public final class MasterCollector implements MultiCollector {
             long count = state.nodesWith(role).stream()
                     .filter(node -> !node.getSearchOnly())
                     .count();
-            String name = role == NodeRole.DATA ? "data-node" : role.name().toLowerCase(Locale.ROOT);
+            String name = role == NodeRole.DATA ? "data-node" : LowerCase.of(role.name());
             samples.gauge("diagon_cluster_nodes", "registered nodes", count, "role", name);
         }
         // An autoscaler removes search nodes, which must not look like the loss of a data node.
@@ -157,7 +157,7 @@ public final class MasterCollector implements MultiCollector {
                         "shard copies by state",
                         states.getOrDefault(one, 0),
                         "state",
-                        one.name().toLowerCase(Locale.ROOT));
+                        LowerCase.of(one.name()));
             }
         }
         Stream.concat(UNASSIGNED_REASONS.stream(), Stream.of(OTHER))
@@ -166,7 +166,7 @@ public final class MasterCollector implements MultiCollector {
                         "unassigned shard copies by reason",
                         reasons.getOrDefault(reason, 0),
                         "reason",
-                        reason.toLowerCase(Locale.ROOT)));
+                        LowerCase.of(reason)));
     }
 
     private static void addHealth(Samples samples, ClusterState state) {

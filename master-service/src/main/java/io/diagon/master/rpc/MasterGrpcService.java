@@ -62,6 +62,7 @@ import io.diagon.protocol.cluster.WatchStateRequest;
 import io.diagon.protocol.cluster.WatchStateResponse;
 import io.diagon.protocol.record.ClusterRecord;
 import io.diagon.protocol.security.SecurityState;
+import io.diagon.text.LowerCase;
 import io.grpc.stub.StreamObserver;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -69,7 +70,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
@@ -247,7 +247,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
     }
 
     private ClusterState execute(ClusterCommand command) {
-        String source = command.getKindCase().name().toLowerCase(Locale.ROOT);
+        String source = LowerCase.of(command.getKindCase().name());
         String user = userOf(command);
         CheckedCommands checked = new CheckedCommands(
                 (decider, timeout) -> CurrentUser.call(user, () -> queue.execute(source, decider, timeout)),

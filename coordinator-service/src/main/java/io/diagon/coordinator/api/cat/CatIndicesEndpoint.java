@@ -23,9 +23,9 @@ import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.shard.ShardStats;
 import io.diagon.settings.RequestSettings;
 import io.diagon.text.HumanReadable;
+import io.diagon.text.LowerCase;
 import java.time.Instant;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.springframework.stereotype.Component;
@@ -95,7 +95,7 @@ final class CatIndicesEndpoint implements RestEndpoint {
     }
 
     private CatTable table(RestRequest request, ClusterState state, List<IndexMetadata> indices) {
-        String wanted = request.get(HEALTH, "").toLowerCase(Locale.ROOT);
+        String wanted = LowerCase.of(request.get(HEALTH, ""));
         if (!Set.of("", "green", "yellow", "red").contains(wanted)) {
             throw SearchException.invalid("unknown cluster health status [" + wanted + "]");
         }

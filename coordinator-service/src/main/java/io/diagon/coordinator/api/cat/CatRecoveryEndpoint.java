@@ -17,8 +17,8 @@ import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.shard.ShardRecovery;
+import io.diagon.text.LowerCase;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
@@ -97,8 +97,8 @@ final class CatRecoveryEndpoint implements RestEndpoint {
                 Cell.time(progress.getStopMillis()),
                 Cell.of(progress.getStopMillis()),
                 Cell.duration(recovery.millis()),
-                Cell.of(progress.getType().name().toLowerCase(Locale.ROOT)),
-                Cell.of(progress.getStage().name().toLowerCase(Locale.ROOT)),
+                Cell.of(LowerCase.of(progress.getType().name())),
+                Cell.of(LowerCase.of(progress.getStage().name())),
                 host(recovery.source()),
                 name(recovery.source()),
                 host(recovery.target()),

@@ -11,10 +11,10 @@ import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
+import io.diagon.text.LowerCase;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Function;
 import tools.jackson.core.JsonGenerator;
 
@@ -68,7 +68,7 @@ final class CatResponse {
         table.setUnits(request.get(BYTES, ""), request.get(TIME, ""));
         table.sort(request.list(SORT));
         List<SelectedColumn> selected = table.select(request.list(COLUMNS));
-        String format = request.get(GlobalParameters.FORMAT, "text").toLowerCase(Locale.ROOT);
+        String format = LowerCase.of(request.get(GlobalParameters.FORMAT, "text"));
         return switch (format) {
             case "text", "txt" ->
                 RestResponse.text(text(table, selected, request.get(HEADERS, false), request.memory()) + footer);

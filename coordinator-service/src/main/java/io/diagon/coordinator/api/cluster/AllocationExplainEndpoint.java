@@ -28,8 +28,8 @@ import io.diagon.protocol.shard.JvmAndHost;
 import io.diagon.protocol.shard.NodeStats;
 import io.diagon.protocol.shard.ShardStats;
 import io.diagon.text.HumanReadable;
+import io.diagon.text.LowerCase;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -184,7 +184,7 @@ final class AllocationExplainEndpoint implements RestEndpoint {
         json.writeStringProperty("index", explainRequest.getShard().getIndexName());
         json.writeNumberProperty("shard", explainRequest.getShard().getNumber());
         json.writeBooleanProperty("primary", copy.getPrimary());
-        json.writeStringProperty("current_state", copy.getState().name().toLowerCase(Locale.ROOT));
+        json.writeStringProperty("current_state", LowerCase.of(copy.getState().name()));
         if (!copy.getUnassignedReason().isEmpty()) {
             unassigned(copy, answer.getCanAllocate(), json);
         }
@@ -256,9 +256,7 @@ final class AllocationExplainEndpoint implements RestEndpoint {
         AllocationDecision.Verdict verdict = decision.getVerdict();
         json.writeStringProperty(
                 "node_decision",
-                verdict == AllocationDecision.Verdict.THROTTLE
-                        ? "throttled"
-                        : verdict.name().toLowerCase(Locale.ROOT));
+                verdict == AllocationDecision.Verdict.THROTTLE ? "throttled" : LowerCase.of(verdict.name()));
         if (decision.getWeightRanking() > 0) {
             json.writeNumberProperty("weight_ranking", decision.getWeightRanking());
         }

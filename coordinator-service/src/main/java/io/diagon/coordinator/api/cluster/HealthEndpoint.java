@@ -26,6 +26,7 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.PendingTask;
 import io.diagon.text.HumanReadable;
+import io.diagon.text.LowerCase;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -286,7 +287,7 @@ final class HealthEndpoint implements RestEndpoint {
                 throw invalid("malformed number of nodes [" + text + "]");
             }
             if (matcher.group(4) != null) {
-                return new NodeCount(matcher.group(3).toLowerCase(Locale.ROOT), Integer.parseInt(matcher.group(4)));
+                return new NodeCount(LowerCase.of(matcher.group(3)), Integer.parseInt(matcher.group(4)));
             }
             return new NodeCount(matcher.group(1) == null ? "" : matcher.group(1), Integer.parseInt(matcher.group(2)));
         }

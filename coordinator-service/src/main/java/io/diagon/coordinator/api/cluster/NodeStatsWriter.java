@@ -13,6 +13,7 @@ import io.diagon.protocol.shard.JvmAndHost.BufferPool;
 import io.diagon.protocol.shard.NodeStats;
 import io.diagon.protocol.shard.UncleanShutdown;
 import io.diagon.text.HumanReadable;
+import io.diagon.text.LowerCase;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -330,7 +331,7 @@ final class NodeStatsWriter {
             json.writeStringProperty("index", indexName(copy.getShard().getIndexUuid(), state));
             json.writeNumberProperty("shard", copy.getShard().getNumber());
             json.writeStringProperty("allocation_id", copy.getAllocationId());
-            json.writeStringProperty("cause", copy.getCause().name().toLowerCase(Locale.ROOT));
+            json.writeStringProperty("cause", LowerCase.of(copy.getCause().name()));
             json.writeStringProperty("reason", copy.getReason());
             json.writeNumberProperty("timestamp", copy.getMillis());
             json.writeStringProperty("path", copy.getPath());
@@ -348,7 +349,7 @@ final class NodeStatsWriter {
                 json.writeStringProperty("index", indexName(uuid, state));
                 json.writeNumberProperty("shard", call.getShard().getNumber());
             }
-            json.writeStringProperty("phase", call.getPhase().toLowerCase(Locale.ROOT));
+            json.writeStringProperty("phase", LowerCase.of(call.getPhase()));
             json.writeStringProperty("request", call.getRequest());
         });
         json.writeEndObject();

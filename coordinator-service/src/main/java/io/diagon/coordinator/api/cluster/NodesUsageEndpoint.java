@@ -17,8 +17,8 @@ import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.shard.JvmAndHost;
+import io.diagon.text.LowerCase;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -94,8 +94,7 @@ final class NodesUsageEndpoint implements RestEndpoint {
 
     private static void writeActions(Map<Action, Long> actions, JsonGenerator json) {
         json.writeObjectPropertyStart("rest_actions");
-        actions.forEach(
-                (action, count) -> json.writeNumberProperty(action.name().toLowerCase(Locale.ROOT) + "_action", count));
+        actions.forEach((action, count) -> json.writeNumberProperty(LowerCase.of(action.name()) + "_action", count));
         json.writeEndObject();
     }
 }

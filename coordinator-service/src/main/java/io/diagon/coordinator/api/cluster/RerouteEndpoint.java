@@ -18,8 +18,8 @@ import io.diagon.protocol.cluster.CommandResponse;
 import io.diagon.protocol.cluster.RerouteCommand;
 import io.diagon.protocol.cluster.RerouteCommand.Step;
 import io.diagon.protocol.cluster.RerouteResponse;
+import io.diagon.text.LowerCase;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
@@ -109,7 +109,7 @@ final class RerouteEndpoint implements RestEndpoint {
                     .iterator()
                     .next()
                     .members();
-            json.writeStringProperty("command", step.getType().name().toLowerCase(Locale.ROOT));
+            json.writeStringProperty("command", LowerCase.of(step.getType().name()));
             json.writeObjectPropertyStart("parameters");
             json.writeStringProperty("index", step.getShard().getIndexName());
             json.writeNumberProperty("shard", step.getShard().getNumber());

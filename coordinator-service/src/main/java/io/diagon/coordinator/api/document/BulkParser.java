@@ -12,11 +12,11 @@ import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.common.SourceFilter;
 import io.diagon.protocol.write.WriteOperation;
 import io.diagon.script.runtime.SharedJsonFactory;
+import io.diagon.text.LowerCase;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -269,7 +269,7 @@ public final class BulkParser {
         private void readOpType(String text) {
             if (operation.getType() == WriteOperation.Type.INDEX && text.equals("create")) {
                 operation.setType(WriteOperation.Type.CREATE);
-            } else if (!operation.getType().name().toLowerCase(Locale.ROOT).equals(text)) {
+            } else if (!LowerCase.of(operation.getType().name()).equals(text)) {
                 throw invalid("opType must be 'create' or 'index', found: [" + text + "]");
             }
         }

@@ -7,8 +7,8 @@ import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.common.Failure;
 import io.diagon.protocol.write.WriteResult;
+import io.diagon.text.LowerCase;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.SerializableString;
@@ -30,8 +30,7 @@ final class WriteResponseWriter {
     private static final SerializableString STATUS = new SerializedString("status");
 
     private static final Map<WriteResult.Outcome, SerializableString> OUTCOMES = Maps.immutableEnumMap(Maps.toMap(
-            List.of(WriteResult.Outcome.values()),
-            outcome -> new SerializedString(outcome.name().toLowerCase(Locale.ROOT))));
+            List.of(WriteResult.Outcome.values()), outcome -> new SerializedString(LowerCase.of(outcome.name()))));
 
     private WriteResponseWriter() {}
 

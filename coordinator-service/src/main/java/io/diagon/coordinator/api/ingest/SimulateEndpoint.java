@@ -15,8 +15,8 @@ import io.diagon.ingest.document.IngestDocument;
 import io.diagon.ingest.document.Metadata;
 import io.diagon.ingest.pipeline.ProcessorTrace;
 import io.diagon.script.runtime.JsonMaps;
+import io.diagon.text.LowerCase;
 import java.util.List;
-import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
@@ -96,7 +96,7 @@ final class SimulateEndpoint implements RestEndpoint {
         json.writeStartObject();
         JsonMembers.writeObjects(json, "processor_results", results, result -> {
             json.writeStringProperty("processor_type", result.step().type());
-            json.writeStringProperty("status", result.status().name().toLowerCase(Locale.ROOT));
+            json.writeStringProperty("status", LowerCase.of(result.status().name()));
             if (result.step().description() != null) {
                 json.writeStringProperty("description", result.step().description());
             }

@@ -2,6 +2,7 @@ package io.diagon.coordinator.api.insights;
 
 import io.diagon.settings.TopQuerySettings;
 import io.diagon.settings.ValueType;
+import io.diagon.text.LowerCase;
 import java.util.Locale;
 
 /** A cost by which searches are ranked. */
@@ -26,6 +27,6 @@ enum Metric {
     }
 
     String jsonName() {
-        return name().toLowerCase(Locale.ROOT);
+        return LowerCase.of(name());
     }
 }

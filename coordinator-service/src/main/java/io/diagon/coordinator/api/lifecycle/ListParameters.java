@@ -5,9 +5,9 @@ import io.diagon.coordinator.http.ParameterSet;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
+import io.diagon.text.LowerCase;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -40,11 +40,11 @@ final class ListParameters {
             throw SearchException.invalid("can not sort by [" + field + "], only by " + new TreeSet<>(orders.keySet()));
         }
         List<String> patterns =
-                List.of(request.get(QUERY, "").strip().toLowerCase(Locale.ROOT).split("\\s+", -1));
+                List.of(LowerCase.of(request.get(QUERY, "").strip()).split("\\s+", -1));
         return all.stream()
                 .filter(each -> patterns.stream()
-                        .allMatch(pattern -> pattern.isEmpty()
-                                || Wildcards.matches(pattern, name.apply(each).toLowerCase(Locale.ROOT))))
+                        .allMatch(pattern ->
+                                pattern.isEmpty() || Wildcards.matches(pattern, LowerCase.of(name.apply(each)))))
                 .sorted(request.get(SORT_ORDER, "asc").equalsIgnoreCase("desc") ? order.reversed() : order)
                 .toList();
     }

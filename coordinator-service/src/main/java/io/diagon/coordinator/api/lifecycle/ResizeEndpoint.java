@@ -30,10 +30,10 @@ import io.diagon.protocol.lifecycle.Split;
 import io.diagon.protocol.lifecycle.SplitReport;
 import io.diagon.settings.IndexSettings;
 import io.diagon.settings.ValueType;
+import io.diagon.text.LowerCase;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -90,7 +90,7 @@ final class ResizeEndpoint implements RestEndpoint {
     }
 
     private static String verb(ResizeCommand.Type type) {
-        return type.name().toLowerCase(Locale.ROOT);
+        return LowerCase.of(type.name());
     }
 
     private IndexMetadata source(RestRequest request) {

@@ -9,11 +9,11 @@ import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.protocol.lifecycle.PolicyRun;
 import io.diagon.protocol.snapshot.Snapshot;
 import io.diagon.settings.TimeValues;
+import io.diagon.text.LowerCase;
 import java.time.DateTimeException;
 import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -183,7 +183,7 @@ public record SnapshotPolicy(
     }
 
     String snapshotName(String policy, long millis) {
-        return policy + "-" + times.format(millis, zone).toLowerCase(Locale.ROOT) + "-"
+        return policy + "-" + LowerCase.of(times.format(millis, zone)) + "-"
                 + Long.toString(millis, Character.MAX_RADIX);
     }
 

@@ -12,9 +12,9 @@ import io.diagon.protocol.write.VersionType;
 import io.diagon.protocol.write.WriteOperation;
 import io.diagon.script.ScriptThreads;
 import io.diagon.script.UpdateScript;
+import io.diagon.text.LowerCase;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -90,7 +90,7 @@ record ByQueryOperations(
         if (!added.isEmpty()) {
             throw invalid("Invalid fields added to context " + added);
         }
-        switch (result.text("op").toLowerCase(Locale.ROOT)) {
+        switch (LowerCase.of(result.text("op"))) {
             case "index" -> {}
             case "delete" -> write.setType(WriteOperation.Type.DELETE).clearSource();
             case "noop" -> {

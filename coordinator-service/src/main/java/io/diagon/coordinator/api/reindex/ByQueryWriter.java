@@ -4,8 +4,8 @@ import io.diagon.coordinator.http.RestErrors;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.write.WriteResult.Outcome;
+import io.diagon.text.LowerCase;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ToLongFunction;
@@ -55,8 +55,7 @@ final class ByQueryWriter {
         json.writeNumberProperty("total", sum(slices, slice -> slice.total.get()));
         for (Outcome outcome : List.of(Outcome.UPDATED, Outcome.CREATED, Outcome.DELETED)) {
             if (!impossible.contains(outcome)) {
-                json.writeNumberProperty(
-                        outcome.name().toLowerCase(Locale.ROOT), sum(slices, slice -> slice.count(outcome)));
+                json.writeNumberProperty(LowerCase.of(outcome.name()), sum(slices, slice -> slice.count(outcome)));
             }
         }
         json.writeNumberProperty("batches", sum(slices, slice -> slice.batches.get()));

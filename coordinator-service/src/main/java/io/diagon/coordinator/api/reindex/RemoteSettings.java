@@ -4,10 +4,10 @@ import io.diagon.client.Tls;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
+import io.diagon.text.LowerCase;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.springframework.boot.context.properties.bind.Bindable;
@@ -26,7 +26,7 @@ record RemoteSettings(List<String> allowlist, List<Path> authorities, boolean ve
         Binder binder = Binder.get(environment);
         List<String> allowlist = Stream.of("reindex.remote.allowlist", "reindex.remote.whitelist")
                 .flatMap(name -> list(binder, name))
-                .map(pattern -> pattern.toLowerCase(Locale.ROOT))
+                .map(LowerCase::of)
                 .toList();
         if (allowlist.stream().anyMatch(pattern -> pattern.matches("\\*+(:[*\\d]+)?"))) {
             throw new IllegalArgumentException("[reindex.remote.allowlist] must not allow every host " + allowlist);
@@ -48,7 +48,7 @@ record RemoteSettings(List<String> allowlist, List<Path> authorities, boolean ve
     }
 
     void checkAllowed(String hostAndPort) {
-        if (allowlist.stream().noneMatch(pattern -> Wildcards.matches(pattern, hostAndPort.toLowerCase(Locale.ROOT)))) {
+        if (allowlist.stream().noneMatch(pattern -> Wildcards.matches(pattern, LowerCase.of(hostAndPort)))) {
             throw SearchException.invalid("[" + hostAndPort + "] not allowlisted in reindex.remote.allowlist");
         }
     }

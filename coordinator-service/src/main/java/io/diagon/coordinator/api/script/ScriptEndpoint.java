@@ -23,13 +23,13 @@ import io.diagon.script.ScriptThreads;
 import io.diagon.script.Scripts;
 import io.diagon.script.painless.ScriptBase;
 import io.diagon.script.runtime.JsonMaps;
+import io.diagon.text.LowerCase;
 import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.SortedMap;
@@ -132,9 +132,7 @@ final class ScriptEndpoint implements RestEndpoint, ResourceType.Owner {
     }
 
     private static String name(Script.Context context) {
-        return context == Script.Context.MOVING_FUNCTION
-                ? "moving-function"
-                : context.name().toLowerCase(Locale.ROOT);
+        return context == Script.Context.MOVING_FUNCTION ? "moving-function" : LowerCase.of(context.name());
     }
 
     private static RestResponse contexts() {

@@ -8,8 +8,8 @@ import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.Profile;
 import io.diagon.protocol.search.ProfiledPart;
+import io.diagon.text.LowerCase;
 import java.util.List;
-import java.util.Locale;
 import java.util.function.Function;
 import tools.jackson.core.JsonGenerator;
 
@@ -82,10 +82,10 @@ final class ProfileWriter {
     }
 
     private static String queryType(ProfiledPart part) {
-        return Query.KindCase.forNumber(part.getKind()).name().toLowerCase(Locale.ROOT);
+        return LowerCase.of(Query.KindCase.forNumber(part.getKind()).name());
     }
 
     private static String aggregationType(ProfiledPart part) {
-        return Aggregation.KindCase.forNumber(part.getKind()).name().toLowerCase(Locale.ROOT);
+        return LowerCase.of(Aggregation.KindCase.forNumber(part.getKind()).name());
     }
 }

@@ -16,9 +16,9 @@ import io.diagon.dsl.reduce.AggregationWriter;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.search.InnerHits;
 import io.diagon.protocol.search.SearchBody;
+import io.diagon.text.LowerCase;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -138,7 +138,7 @@ final class SearchResponseWriter {
     private static void writePhaseTook(RequestCost cost, JsonGenerator json) {
         json.writeObjectPropertyStart("phase_took");
         for (TimedPhase phase : TimedPhase.values()) {
-            json.writeNumberProperty(phase.name().toLowerCase(Locale.ROOT), cost.millis(phase));
+            json.writeNumberProperty(LowerCase.of(phase.name()), cost.millis(phase));
         }
         json.writeEndObject();
     }

@@ -20,6 +20,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.remote.RemoteUser;
 import io.diagon.protocol.worker.ForwardedUser;
+import io.diagon.text.LowerCase;
 import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -28,7 +29,6 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -111,7 +111,7 @@ public final class Authenticator implements AutoCloseable {
             Logins current = logins();
             int space = header.indexOf(' ');
             String credentials = header.substring(space + 1).strip();
-            return switch (header.substring(0, Math.max(0, space)).toLowerCase(Locale.ROOT)) {
+            return switch (LowerCase.of(header.substring(0, Math.max(0, space)))) {
                 case "basic" -> byPassword(current, header, address);
                 case "bearer" -> byJwt(current, credentials, address);
                 case "apikey" -> CompletableFuture.completedFuture(byApiToken(current, Passwords.sha256(credentials)));

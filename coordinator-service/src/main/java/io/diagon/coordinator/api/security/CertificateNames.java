@@ -7,12 +7,12 @@ import io.diagon.coordinator.core.access.resources.AuthenticationConfig;
 import io.diagon.coordinator.core.access.resources.NamePatterns;
 import io.diagon.coordinator.http.Peer;
 import io.diagon.index.Wildcards;
+import io.diagon.text.LowerCase;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -121,7 +121,7 @@ final class CertificateNames {
 
     /** @param setting {@code TYPE}, {@code dn:TYPE}, {@code san:TYPE} or {@code san:TYPE:PATTERN} */
     private static Function<X509Certificate, List<String>> reader(String setting) {
-        String attribute = setting.strip().toLowerCase(Locale.ROOT).replaceFirst("^dn:", "");
+        String attribute = LowerCase.of(setting.strip()).replaceFirst("^dn:", "");
         if (!attribute.startsWith("san:")) {
             return certificate ->
                     parts(certificate).flatMap(part -> values(part, attribute)).toList();
@@ -135,7 +135,7 @@ final class CertificateNames {
         return certificate -> alternativeNames(certificate)
                 .filter(name -> name.getFirst().equals(tag))
                 .map(name -> name.get(1).toString())
-                .filter(name -> words.length < 3 || Wildcards.matches(words[2], name.toLowerCase(Locale.ROOT)))
+                .filter(name -> words.length < 3 || Wildcards.matches(words[2], LowerCase.of(name)))
                 .toList();
     }
 

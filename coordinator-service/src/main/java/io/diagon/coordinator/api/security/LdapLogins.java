@@ -11,11 +11,11 @@ import io.diagon.coordinator.core.access.resources.ResourceKind;
 import io.diagon.coordinator.core.access.resources.SecuritySnapshot;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.text.LowerCase;
 import java.text.Normalizer;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -89,7 +89,7 @@ final class LdapLogins {
         user.getAttributes().stream()
                 .filter(attribute -> attribute.size() == 1
                         && domain.isShownAttribute.test(attribute.getName())
-                        && !attribute.getName().toLowerCase(Locale.ROOT).contains("password"))
+                        && !LowerCase.of(attribute.getName()).contains("password"))
                 .forEach(attribute -> attributes.put("attr.ldap." + attribute.getName(), attribute.getValue()));
         return Identity.of(
                 "ldap:" + domain.name,
@@ -115,9 +115,7 @@ final class LdapLogins {
 
     /** Equal for the spellings that a directory takes for one name (RFC 4518). */
     static String fold(String name) {
-        return Normalizer.normalize(name, Normalizer.Form.NFKD)
-                .replaceAll("[\\p{Z}\\p{C}\\p{M}]", "")
-                .toLowerCase(Locale.ROOT);
+        return LowerCase.of(Normalizer.normalize(name, Normalizer.Form.NFKD).replaceAll("[\\p{Z}\\p{C}\\p{M}]", ""));
     }
 
     /**

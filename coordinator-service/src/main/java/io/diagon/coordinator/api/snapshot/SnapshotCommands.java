@@ -20,9 +20,9 @@ import io.diagon.protocol.snapshot.Snapshot;
 import io.diagon.protocol.snapshot.SnapshotClone;
 import io.diagon.protocol.snapshot.SnapshotCreation;
 import io.diagon.protocol.snapshot.SnapshotDeletion;
+import io.diagon.text.LowerCase;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -153,7 +153,7 @@ public final class SnapshotCommands {
 
     /** Checks only the syntax of a snapshot name. Fails with {@code INVALID_SNAPSHOT_NAME}. */
     public static void checkName(String repository, String name) {
-        if (!name.matches(RepositoryClient.NAME) || !name.equals(name.toLowerCase(Locale.ROOT))) {
+        if (!name.matches(RepositoryClient.NAME) || !name.equals(LowerCase.of(name))) {
             throw new SearchException(
                     ErrorCode.INVALID_SNAPSHOT_NAME,
                     "[" + repository + ":" + name + "] Invalid snapshot name [" + name

@@ -26,8 +26,8 @@ import io.diagon.protocol.search.SearchBody;
 import io.diagon.sql.export.Export;
 import io.diagon.sql.export.ExportFormat;
 import io.diagon.sql.search.ShardScan;
+import io.diagon.text.LowerCase;
 import java.util.List;
-import java.util.Locale;
 import org.springframework.stereotype.Component;
 
 /** {@code _export} streams all matches of a query. It reads fields as SQL does. */
@@ -98,7 +98,7 @@ final class ExportEndpoint implements RestEndpoint {
     }
 
     private static ExportFormat format(String name) {
-        return switch (name.toLowerCase(Locale.ROOT)) {
+        return switch (LowerCase.of(name)) {
             case "arrow" -> ExportFormat.ARROW;
             case "ndjson", "json" -> ExportFormat.NDJSON; // the header Accept arrives as json
             default -> throw SearchException.invalid("[format] must be arrow or ndjson [" + name + "]");

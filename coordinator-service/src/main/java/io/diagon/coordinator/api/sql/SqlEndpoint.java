@@ -32,11 +32,11 @@ import io.diagon.sql.export.ExportFormat;
 import io.diagon.sql.export.ResultExport;
 import io.diagon.sql.spill.SpillDirectory;
 import io.diagon.sql.syntax.Language;
+import io.diagon.text.LowerCase;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -90,7 +90,7 @@ final class SqlEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (Language language : Language.values()) {
-            String path = "/_plugins/_" + language.name().toLowerCase(Locale.ROOT);
+            String path = "/_plugins/_" + LowerCase.of(language.name());
             routes.post(path, action(language), request -> query(request, language), SANITIZE);
             routes.post(
                     path + "/_explain",
@@ -114,7 +114,7 @@ final class SqlEndpoint implements RestEndpoint {
     }
 
     private RestResponse query(RestRequest request, Language language) {
-        String format = request.get(GlobalParameters.FORMAT, "jdbc").toLowerCase(Locale.ROOT);
+        String format = LowerCase.of(request.get(GlobalParameters.FORMAT, "jdbc"));
         boolean escapesFormulas = request.get(SANITIZE, true) && format.equals("csv");
         return run(request, language, sql -> {
             // The header Accept arrives as a format too, so json is no mistake.

@@ -7,6 +7,7 @@ import io.diagon.coordinator.core.access.resources.ResourceKind;
 import io.diagon.coordinator.core.access.resources.SecuritySnapshot;
 import io.diagon.error.ErrorCode;
 import io.diagon.memory.FairShare;
+import io.diagon.text.LowerCase;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.nio.charset.StandardCharsets;
@@ -14,7 +15,6 @@ import java.time.Instant;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
@@ -92,7 +92,7 @@ public final class AuditLog implements AutoCloseable {
                     category,
                     Counter.builder("diagon.audit.events")
                             .description("events for the audit log")
-                            .tag("category", category.name().toLowerCase(Locale.ROOT))
+                            .tag("category", LowerCase.of(category.name()))
                             .register(meters));
         }
         dropped = Counter.builder("diagon.audit.dropped")

@@ -9,9 +9,9 @@ import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.upload.ShardUpload;
 import io.diagon.settings.ShardRuleSettings;
+import io.diagon.text.LowerCase;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 
 /**
  * The health of some indices, computed from the routing table and the checks of their blobs.
@@ -36,7 +36,7 @@ public record ClusterHealth(Status status, int nodes, int dataNodes, Counts coun
 
         /** The lowercase name, as in the REST API. */
         public String text() {
-            return name().toLowerCase(Locale.ROOT);
+            return LowerCase.of(name());
         }
 
         /** Whether this status is equally healthy or healthier: green is at least yellow. */

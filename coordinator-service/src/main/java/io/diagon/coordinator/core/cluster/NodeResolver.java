@@ -4,10 +4,10 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
+import io.diagon.text.LowerCase;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -38,7 +38,7 @@ public final class NodeResolver {
             }
             String name = expression.substring(0, colon);
             String value = expression.substring(colon + 1);
-            Predicate<Node> hasRole = role(name.toLowerCase(Locale.ROOT));
+            Predicate<Node> hasRole = role(LowerCase.of(name));
             if (hasRole == null) {
                 nodes.stream().filter(node -> hasAttribute(node, name, value)).forEach(resolved::add);
             } else if (Boolean.parseBoolean(value)) {

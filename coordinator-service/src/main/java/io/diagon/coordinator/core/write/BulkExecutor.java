@@ -33,13 +33,13 @@ import io.diagon.protocol.write.WriteResult;
 import io.diagon.script.Scripts;
 import io.diagon.settings.ActiveShardCount;
 import io.diagon.settings.IndexSettings;
+import io.diagon.text.LowerCase;
 import io.github.resilience4j.core.IntervalFunction;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -458,7 +458,7 @@ public final class BulkExecutor {
 
         /** The name of the operation in requests and responses. */
         public String action() {
-            return operation.getType().name().toLowerCase(Locale.ROOT);
+            return LowerCase.of(operation.getType().name());
         }
     }
 

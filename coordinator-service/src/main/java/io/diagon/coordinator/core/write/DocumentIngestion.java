@@ -14,7 +14,7 @@ import io.diagon.protocol.write.Update;
 import io.diagon.protocol.write.WriteOperation;
 import io.diagon.protocol.write.WriteResult;
 import io.diagon.script.runtime.JsonMaps;
-import java.util.Locale;
+import io.diagon.text.LowerCase;
 import java.util.Map;
 import java.util.function.BiConsumer;
 import java.util.function.LongConsumer;
@@ -213,7 +213,8 @@ final class DocumentIngestion {
             fields.put(Metadata.ROUTING, operation.getRouting());
         }
         fields.put(Metadata.VERSION, version(operation));
-        fields.put(Metadata.VERSION_TYPE, operation.getVersionType().name().toLowerCase(Locale.ROOT));
+        fields.put(
+                Metadata.VERSION_TYPE, LowerCase.of(operation.getVersionType().name()));
     }
 
     private static long version(WriteOperation operation) {

@@ -2,10 +2,10 @@ package io.diagon.coordinator.core.write;
 
 import io.diagon.memory.RequestScope;
 import io.diagon.protocol.write.WriteResult.Outcome;
+import io.diagon.text.LowerCase;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import java.util.EnumMap;
-import java.util.Locale;
 import java.util.Map;
 
 /** Metrics of writes, by outcome. */
@@ -21,7 +21,7 @@ public final class WriteMetrics {
                         outcome,
                         Counter.builder("diagon.write.items")
                                 .description("write operations, single ones and those in bulks")
-                                .tag("outcome", outcome.name().toLowerCase(Locale.ROOT))
+                                .tag("outcome", LowerCase.of(outcome.name()))
                                 .register(registry));
             }
         }

@@ -18,6 +18,7 @@ import io.diagon.protocol.aggregation.DateHistogramAggregation;
 import io.diagon.protocol.aggregation.HistogramAggregation;
 import io.diagon.protocol.aggregation.KeySource;
 import io.diagon.protocol.common.Value;
+import io.diagon.text.LowerCase;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -129,7 +130,7 @@ final class CompositeAggregations {
         if (order == null) {
             return key.getDescending();
         }
-        String text = order.asText().toLowerCase(Locale.ROOT);
+        String text = LowerCase.of(order.asText());
         if (!text.equals("default") && !key.getMissingBucket()) {
             throw order.invalid("missing_order require missing_bucket is true");
         }

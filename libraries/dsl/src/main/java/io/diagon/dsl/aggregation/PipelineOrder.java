@@ -9,11 +9,11 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.BucketOrder;
 import io.diagon.protocol.aggregation.PipelineAggregation;
+import io.diagon.text.LowerCase;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -150,7 +150,7 @@ final class PipelineOrder {
     private void validate(Aggregation aggregation, @Nullable Aggregation parent, Map<String, Aggregation> siblings) {
         PipelineAggregation pipeline = aggregation.getPipeline();
         String name = aggregation.getName();
-        String type = pipeline.getType().name().toLowerCase(Locale.ROOT);
+        String type = LowerCase.of(pipeline.getType().name());
         switch (pipeline.getType()) {
             case BUCKET_SORT, BUCKET_SCRIPT, BUCKET_SELECTOR -> {
                 if (parent == null || !Buckets.isMultiBucket(parent)) {

@@ -5,9 +5,9 @@ import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.protocol.common.TimeZone;
 import io.diagon.protocol.script.Script;
+import io.diagon.text.LowerCase;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
@@ -68,7 +68,7 @@ public record MemberType<T>(String description, List<String> examples, BiFunctio
 
     /** One of these words, in any case. The result is in lower case. */
     public static MemberType<String> oneOf(String... words) {
-        return choice("choice", value -> value.asText().toLowerCase(Locale.ROOT), words)
+        return choice("choice", value -> LowerCase.of(value.asText()), words)
                 .where(List.of(words)::contains, "one of " + List.of(words));
     }
 
@@ -83,11 +83,9 @@ public record MemberType<T>(String description, List<String> examples, BiFunctio
         Map<String, E> byName = new LinkedHashMap<>();
         Stream.of(constants)
                 .filter(each -> !each.name().equals("UNRECOGNIZED"))
-                .forEach(each ->
-                        byName.put(each.name().substring(prefix.length()).toLowerCase(Locale.ROOT), each));
-        Function<Json, E> reader =
-                value -> Optional.ofNullable(byName.get(value.asText().toLowerCase(Locale.ROOT)))
-                        .orElseThrow(() -> value.error(code, reason.formatted(value.asText())));
+                .forEach(each -> byName.put(LowerCase.of(each.name().substring(prefix.length())), each));
+        Function<Json, E> reader = value -> Optional.ofNullable(byName.get(LowerCase.of(value.asText())))
+                .orElseThrow(() -> value.error(code, reason.formatted(value.asText())));
         return choice("choice", reader, byName.keySet().toArray(String[]::new));
     }
 

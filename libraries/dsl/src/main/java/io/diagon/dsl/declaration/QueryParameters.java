@@ -8,6 +8,7 @@ import io.diagon.protocol.query.Fuzziness;
 import io.diagon.protocol.query.MultiMatchQuery;
 import io.diagon.protocol.query.Operator;
 import io.diagon.protocol.query.Rewrite;
+import io.diagon.text.LowerCase;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
@@ -132,7 +133,7 @@ public final class QueryParameters {
     }
 
     private static MultiMatchQuery.Type multiMatchType(Json value) {
-        return switch (value.asText().toLowerCase(Locale.ROOT)) {
+        return switch (LowerCase.of(value.asText())) {
             case "best_fields", "boolean" -> MultiMatchQuery.Type.BEST_FIELDS;
             case "most_fields" -> MultiMatchQuery.Type.MOST_FIELDS;
             case "cross_fields" -> MultiMatchQuery.Type.CROSS_FIELDS;

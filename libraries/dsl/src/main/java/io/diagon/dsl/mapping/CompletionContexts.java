@@ -6,9 +6,9 @@ import static io.diagon.dsl.json.JsonMembers.writeObjects;
 import io.diagon.dsl.GeoPoints;
 import io.diagon.dsl.json.Json;
 import io.diagon.protocol.mapping.CompletionContext;
+import io.diagon.text.LowerCase;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
@@ -42,7 +42,7 @@ final class CompletionContexts {
         String name = required(members.remove("name"), "name");
         String type = required(members.remove("type"), "type");
         CompletionContext.Builder context = CompletionContext.newBuilder().setName(name);
-        switch (type.toLowerCase(Locale.ROOT)) {
+        switch (LowerCase.of(type)) {
             case "category" -> {}
             case "geo" -> {
                 Json precision = members.remove("precision");

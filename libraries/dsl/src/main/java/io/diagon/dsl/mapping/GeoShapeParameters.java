@@ -5,7 +5,7 @@ import io.diagon.dsl.GeoPoints;
 import io.diagon.dsl.json.Json;
 import io.diagon.index.FieldParameter;
 import io.diagon.protocol.mapping.FieldMapping;
-import java.util.Locale;
+import io.diagon.text.LowerCase;
 
 /**
  * Parses the parameters that only {@code geo_shape} fields have. Those of prefix trees are deprecated. They are stored
@@ -42,7 +42,7 @@ final class GeoShapeParameters {
     }
 
     private static boolean isClockwise(Json value) {
-        return switch (value.asText().toLowerCase(Locale.ROOT)) {
+        return switch (LowerCase.of(value.asText())) {
             case "left", "clockwise", "cw" -> true;
             case "right", "counterclockwise", "ccw" -> false;
             default -> throw FieldParser.failure("Unknown orientation [" + value.asText() + "]");

@@ -15,9 +15,9 @@ import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.mapping.JoinRelation;
+import io.diagon.text.LowerCase;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.TreeMap;
 import tools.jackson.core.JsonGenerator;
 
@@ -231,8 +231,7 @@ public final class MappingWriter {
 
     private void dynamic(Dynamic dynamic) {
         if (dynamic != Dynamic.DYNAMIC_UNSPECIFIED) {
-            json.writeStringProperty(
-                    "dynamic", dynamic.name().substring("DYNAMIC_".length()).toLowerCase(Locale.ROOT));
+            json.writeStringProperty("dynamic", LowerCase.of(dynamic.name().substring("DYNAMIC_".length())));
         }
     }
 

@@ -10,9 +10,9 @@ import io.diagon.protocol.common.SpaceType;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.VectorMapping;
 import io.diagon.protocol.mapping.VectorMapping.DataType;
+import io.diagon.text.LowerCase;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
 
 /**
@@ -66,7 +66,7 @@ final class VectorParameters {
     }
 
     private static DataType dataType(Json name) {
-        return switch (name.asText().toLowerCase(Locale.ROOT)) {
+        return switch (LowerCase.of(name.asText())) {
             case "float" -> DataType.FLOAT;
             case "byte" -> DataType.BYTE;
             case "binary" -> DataType.BINARY;
@@ -90,8 +90,8 @@ final class VectorParameters {
         }
         SpaceType space = SpaceTypes.parse(names.getFirst(), ErrorCode.MAPPER_PARSING);
         if ((space == SpaceType.HAMMING) != (type == DataType.BINARY)) {
-            throw FieldParser.failure("Space type " + names + " is not supported with ["
-                    + type.name().toLowerCase(Locale.ROOT) + "] data type");
+            throw FieldParser.failure(
+                    "Space type " + names + " is not supported with [" + LowerCase.of(type.name()) + "] data type");
         }
         return space;
     }

@@ -25,8 +25,8 @@ import io.diagon.protocol.query.MatchPhraseQuery;
 import io.diagon.protocol.query.MatchQuery;
 import io.diagon.protocol.query.MultiMatchQuery;
 import io.diagon.protocol.query.Query;
+import io.diagon.text.LowerCase;
 import java.util.List;
-import java.util.Locale;
 
 /** The queries that analyze a text. */
 final class FullTextQueries {
@@ -133,7 +133,7 @@ final class FullTextQueries {
                 };
         for (String member : refused) {
             if (body.members().containsKey(member)) {
-                String type = multi.getType().name().toLowerCase(Locale.ROOT);
+                String type = LowerCase.of(multi.getType().name());
                 String subject = member.equals("fuzziness") ? "Fuzziness" : "[" + member + "]";
                 throw body.malformed(subject + " not allowed for type [" + type + "]");
             }

@@ -22,7 +22,7 @@ import io.diagon.protocol.query.FunctionScoreQuery.ScoreMode;
 import io.diagon.protocol.query.RandomScore;
 import io.diagon.protocol.query.ScoreFunction;
 import io.diagon.protocol.script.Script;
-import java.util.Locale;
+import io.diagon.text.LowerCase;
 import java.util.function.Function;
 
 /** The {@code function_score} query and its functions. */
@@ -156,7 +156,7 @@ final class FunctionScoreQueries {
     /** Only date fields have a default origin. "now" also marks the request as dependent on the time. */
     private static Members<ScoreFunction.Builder> decay(Decay.Shape shape) {
         return function(
-                shape.name().toLowerCase(Locale.ROOT),
+                LowerCase.of(shape.name()),
                 "{'price': {'origin': 9, 'scale': 20, 'offset': 1, 'decay': 0.3}}",
                 function -> function.getDecayBuilder()
                         .setShape(shape)

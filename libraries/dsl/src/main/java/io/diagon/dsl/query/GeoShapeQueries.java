@@ -15,7 +15,7 @@ import io.diagon.dsl.json.Json;
 import io.diagon.protocol.query.GeoShapeQuery;
 import io.diagon.protocol.query.GeoShapeQuery.Relation;
 import io.diagon.protocol.query.Geometry;
-import java.util.Locale;
+import io.diagon.text.LowerCase;
 import org.jspecify.annotations.Nullable;
 
 /** Parses {@code geo_shape} queries. Their shape is in the query, or in a document of any index. */
@@ -66,7 +66,7 @@ final class GeoShapeQueries {
                 .orElseThrow(() -> body.invalid("either shape or indexedShapeId is required")));
         if (body.textOr("strategy", "").equals("term") && query.getRelation() != Relation.INTERSECTS) {
             throw body.invalid("strategy [term] only supports relation [intersects] found relation ["
-                    + query.getRelation().name().toLowerCase(Locale.ROOT) + "]");
+                    + LowerCase.of(query.getRelation().name()) + "]");
         }
     }
 

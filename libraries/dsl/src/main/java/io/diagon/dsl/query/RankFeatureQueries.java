@@ -9,7 +9,7 @@ import io.diagon.dsl.declaration.QueryType;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.query.RankFeatureQuery;
 import io.diagon.protocol.query.RankFeatureQuery.Function;
-import java.util.Locale;
+import io.diagon.text.LowerCase;
 
 /** The {@code rank_feature} query. The shards check the ranges of its parameters. */
 final class RankFeatureQueries {
@@ -51,7 +51,7 @@ final class RankFeatureQueries {
     private static Members<RankFeatureQuery.Builder> function(
             Function function, String example, Members<RankFeatureQuery.Builder> parameters) {
         return NONE.optional(
-                function.name().toLowerCase(Locale.ROOT),
+                LowerCase.of(function.name()),
                 MemberType.json("object", example),
                 (feature, value, place) -> parameters.read(feature.setFunction(function), value, place));
     }

@@ -3,8 +3,8 @@ package io.diagon.dsl.query;
 import io.diagon.dsl.GeoPoints;
 import io.diagon.dsl.json.Json;
 import io.diagon.protocol.query.Geometry;
+import io.diagon.text.LowerCase;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +29,7 @@ final class ShapeParser {
     }
 
     static Geometry.Type type(Json at, String name) {
-        String type = name.toLowerCase(Locale.ROOT);
+        String type = LowerCase.of(name);
         for (Geometry.Type known : Geometry.Type.values()) {
             if (name(known).equals(type) && known != Geometry.Type.UNRECOGNIZED) {
                 return known;
@@ -115,7 +115,7 @@ final class ShapeParser {
     private static void checkOrientation(@Nullable Json orientation) {
         if (orientation != null
                 && !List.of("right", "counterclockwise", "ccw", "left", "clockwise", "cw")
-                        .contains(orientation.asText().toLowerCase(Locale.ROOT))) {
+                        .contains(LowerCase.of(orientation.asText()))) {
             throw orientation.invalid("Unknown orientation [" + orientation.asText() + "]");
         }
     }
@@ -247,6 +247,6 @@ final class ShapeParser {
     }
 
     static String name(Geometry.Type type) {
-        return type.name().toLowerCase(Locale.ROOT);
+        return LowerCase.of(type.name());
     }
 }

@@ -8,9 +8,9 @@ import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.text.LowerCase;
 import java.util.Base64;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /** Reads the values of {@code terms} queries from documents, and bitmaps of values. */
@@ -70,7 +70,7 @@ final class TermsLookup {
     }
 
     static boolean isBitmap(Json valueType) {
-        return switch (valueType.asText().toLowerCase(Locale.ROOT)) {
+        return switch (LowerCase.of(valueType.asText())) {
             case "default" -> false;
             case "bitmap" -> true;
             default -> throw invalid(valueType.asText() + " is not valid value_type");

@@ -13,9 +13,9 @@ import io.diagon.protocol.aggregation.PartialAggregation;
 import io.diagon.protocol.common.ValueFormat;
 import io.diagon.protocol.search.FetchedHits;
 import io.diagon.protocol.search.InnerHits;
+import io.diagon.text.LowerCase;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import tools.jackson.core.JsonGenerator;
 
@@ -139,7 +139,7 @@ public final class AggregationWriter {
             return single;
         }
         if (aggregation.hasTerms()) {
-            return TermsKind.of(aggregation.getTerms()).name().toLowerCase(Locale.ROOT);
+            return LowerCase.of(TermsKind.of(aggregation.getTerms()).name());
         }
         if (aggregation.getNested().getReverse()) {
             return "reverse_nested";
@@ -160,9 +160,9 @@ public final class AggregationWriter {
             return "geo_distance";
         }
         if (aggregation.hasPipeline()) {
-            return aggregation.getPipeline().getType().name().toLowerCase(Locale.ROOT);
+            return LowerCase.of(aggregation.getPipeline().getType().name());
         }
         boolean dates = aggregation.hasRange() && aggregation.getRange().getDate();
-        return dates ? "date_range" : aggregation.getKindCase().name().toLowerCase(Locale.ROOT);
+        return dates ? "date_range" : LowerCase.of(aggregation.getKindCase().name());
     }
 }

@@ -5,8 +5,8 @@ import io.diagon.dsl.declaration.QueryParameters;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.query.QueryParser;
 import io.diagon.protocol.search.Highlight;
+import io.diagon.text.LowerCase;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.IntStream;
 
@@ -100,7 +100,7 @@ public final class HighlightParser {
     }
 
     private static String boundaryScanner(Json value) {
-        String scanner = value.asText().toLowerCase(Locale.ROOT);
+        String scanner = LowerCase.of(value.asText());
         return switch (scanner) {
             case "sentence", "word", "chars" -> scanner;
             default -> throw value.malformed("[highlight_field] failed to parse field [boundary_scanner]");

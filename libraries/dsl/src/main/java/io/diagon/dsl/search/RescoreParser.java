@@ -6,8 +6,8 @@ import io.diagon.dsl.json.Json;
 import io.diagon.dsl.query.QueryParser;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.search.Rescore;
+import io.diagon.text.LowerCase;
 import java.util.List;
-import java.util.Locale;
 
 /** Parses {@code rescore}: one rescorer or several. */
 final class RescoreParser {
@@ -54,7 +54,7 @@ final class RescoreParser {
     }
 
     private static Rescore.ScoreMode scoreMode(Json value) {
-        return switch (value.asText().toLowerCase(Locale.ROOT)) {
+        return switch (LowerCase.of(value.asText())) {
             case "total" -> Rescore.ScoreMode.TOTAL;
             case "multiply" -> Rescore.ScoreMode.MULTIPLY;
             case "avg" -> Rescore.ScoreMode.AVG;

@@ -12,9 +12,9 @@ import io.diagon.protocol.common.GeoDistance;
 import io.diagon.protocol.script.Script;
 import io.diagon.protocol.search.NestedSort;
 import io.diagon.protocol.search.SortField;
+import io.diagon.text.LowerCase;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /** Parses {@code sort}. */
@@ -96,7 +96,7 @@ public final class SortParser {
                 options,
                 context.script(
                         options.required("script"),
-                        switch (type.asText().toLowerCase(Locale.ROOT)) {
+                        switch (LowerCase.of(type.asText())) {
                             case "number" -> Script.Context.NUMBER_SORT;
                             case "string" -> Script.Context.STRING_SORT;
                             default -> throw type.invalid("Unknown ScriptSortType [" + type.text() + "]");
@@ -201,7 +201,7 @@ public final class SortParser {
     }
 
     private static boolean descending(String order) {
-        return switch (order.toLowerCase(Locale.ROOT)) {
+        return switch (LowerCase.of(order)) {
             case "asc" -> false;
             case "desc" -> true;
             default -> throw SearchException.invalid("Unknown SortOrder [" + order + "]");
@@ -209,7 +209,7 @@ public final class SortParser {
     }
 
     private static SortField.Mode mode(Json value) {
-        return switch (value.asText().toLowerCase(Locale.ROOT)) {
+        return switch (LowerCase.of(value.asText())) {
             case "min" -> SortField.Mode.MIN;
             case "max" -> SortField.Mode.MAX;
             case "sum" -> SortField.Mode.SUM;

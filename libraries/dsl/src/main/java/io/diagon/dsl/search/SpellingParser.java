@@ -4,8 +4,8 @@ import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.json.Json;
 import io.diagon.protocol.search.PhraseSuggester;
 import io.diagon.protocol.search.TermSuggester;
+import io.diagon.text.LowerCase;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /** Parses the suggesters that correct spelling: {@code term} and {@code phrase}. */
@@ -47,7 +47,7 @@ final class SpellingParser {
             case "suggest_mode" -> suggester.setMode(mode(value));
             case "sort" ->
                 suggester.setSortByFrequency(
-                        switch (value.asText().toLowerCase(Locale.ROOT)) {
+                        switch (LowerCase.of(value.asText())) {
                             case "score" -> false;
                             case "frequency" -> true;
                             default -> throw value.invalid("Illegal sort option [" + value.asText() + "]");
@@ -65,7 +65,7 @@ final class SpellingParser {
     }
 
     private static TermSuggester.Mode mode(Json value) {
-        return switch (value.asText().toLowerCase(Locale.ROOT)) {
+        return switch (LowerCase.of(value.asText())) {
             case "missing" -> TermSuggester.Mode.MISSING;
             case "popular" -> TermSuggester.Mode.POPULAR;
             case "always" -> TermSuggester.Mode.ALWAYS;
@@ -74,7 +74,7 @@ final class SpellingParser {
     }
 
     private static TermSuggester.Distance distance(Json value) {
-        return switch (value.asText().toLowerCase(Locale.ROOT)) {
+        return switch (LowerCase.of(value.asText())) {
             case "internal", "damerau_levenshtein" -> TermSuggester.Distance.INTERNAL;
             case "levenshtein" -> TermSuggester.Distance.LEVENSHTEIN;
             case "jaro_winkler" -> TermSuggester.Distance.JARO_WINKLER;

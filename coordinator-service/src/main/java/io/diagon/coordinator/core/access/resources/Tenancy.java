@@ -1,7 +1,7 @@
 package io.diagon.coordinator.core.access.resources;
 
 import io.diagon.dsl.json.Json;
-import java.util.Locale;
+import io.diagon.text.LowerCase;
 import java.util.regex.Pattern;
 
 /**
@@ -39,8 +39,7 @@ public record Tenancy(
     public String aliasOf(String tenant) {
         return tenant.isEmpty() || tenant.equals(GLOBAL)
                 ? index
-                : index + "_" + tenant.hashCode() + "_"
-                        + tenant.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9]", "");
+                : index + "_" + tenant.hashCode() + "_" + LowerCase.of(tenant).replaceAll("[^a-z0-9]", "");
     }
 
     /**

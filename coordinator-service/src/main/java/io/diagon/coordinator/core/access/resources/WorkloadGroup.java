@@ -10,8 +10,8 @@ import io.diagon.memory.Sender;
 import io.diagon.protocol.cluster.Resource;
 import io.diagon.settings.ClusterSettings;
 import io.diagon.settings.ValueType;
+import io.diagon.text.LowerCase;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -61,7 +61,7 @@ public record WorkloadGroup(String name, String mode, Map<String, Double> limits
         if (!limits.values().stream().allMatch(limit -> limit > 0 && limit <= 1)) {
             throw SearchException.invalid("resource value should be greater than 0 and less or equal to 1.0");
         }
-        String mode = json.required("resiliency_mode").asText().toLowerCase(Locale.ROOT);
+        String mode = LowerCase.of(json.required("resiliency_mode").asText());
         return new WorkloadGroup(
                 name,
                 ValueType.choice("soft", "enforced", "monitor").parse(mode, "resiliency_mode"),

@@ -2,11 +2,11 @@ package io.diagon.coordinator.core.search.fanout;
 
 import io.diagon.memory.RequestScope;
 import io.diagon.metrics.LatencyBuckets;
+import io.diagon.text.LowerCase;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import java.util.EnumMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -38,7 +38,7 @@ public final class SearchMetrics {
                     phase,
                     Timer.builder("diagon.search.phase")
                             .description("duration of search phases")
-                            .tag("phase", phase.name().toLowerCase(Locale.ROOT))
+                            .tag("phase", LowerCase.of(phase.name()))
                             .serviceLevelObjectives(LatencyBuckets.waited())
                             .register(registry));
         }

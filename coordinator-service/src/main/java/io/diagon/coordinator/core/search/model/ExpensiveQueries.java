@@ -26,10 +26,10 @@ import io.diagon.protocol.query.RangeQuery;
 import io.diagon.protocol.query.RegexpQuery;
 import io.diagon.protocol.query.WildcardQuery;
 import io.diagon.settings.ClusterSettings;
+import io.diagon.text.LowerCase;
 import java.util.Collection;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -68,7 +68,7 @@ public final class ExpensiveQueries {
                 names(match.getFieldsList()).forEach(field -> reject(options, field));
             }
             case EachFieldQuery each -> {
-                String kind = each.getQuery().getKindCase().name().toLowerCase(Locale.ROOT);
+                String kind = LowerCase.of(each.getQuery().getKindCase().name());
                 for (String field : names(each.getFieldsList())) {
                     switch (each.getQuery().getKindCase()) {
                         case EXISTS -> {}

@@ -20,6 +20,7 @@ import io.diagon.protocol.aggregation.PipelineAggregation;
 import io.diagon.protocol.aggregation.PipelineResult;
 import io.diagon.protocol.script.Script;
 import io.diagon.settings.TimeValues;
+import io.diagon.text.LowerCase;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Locale;
@@ -212,7 +213,7 @@ final class PipelineAggregations {
     }
 
     private static boolean insertsZeros(Json value) {
-        return switch (value.asText().toLowerCase(Locale.ROOT)) {
+        return switch (LowerCase.of(value.asText())) {
             case "insert_zeros" -> true;
             case "skip" -> false;
             default ->

@@ -4,9 +4,9 @@ import io.diagon.dsl.declaration.MemberType;
 import io.diagon.dsl.json.Json;
 import io.diagon.memory.RequestScope;
 import io.diagon.protocol.aggregation.BucketOrder;
+import io.diagon.text.LowerCase;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /** Parses the parameter {@code order} of bucket aggregations. */
@@ -47,7 +47,7 @@ public final class BucketOrders {
 
     /** Reads {@code asc} or {@code desc}. */
     public static boolean ascending(Json direction) {
-        return switch (direction.asText().toLowerCase(Locale.ROOT)) {
+        return switch (LowerCase.of(direction.asText())) {
             case "asc" -> true;
             case "desc" -> false;
             default -> throw direction.malformed("Unknown order direction [" + direction.asText() + "]");

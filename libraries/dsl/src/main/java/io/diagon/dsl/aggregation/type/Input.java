@@ -12,7 +12,7 @@ import io.diagon.protocol.aggregation.ValueSource;
 import io.diagon.protocol.common.ValueFormat;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.script.Script;
-import java.util.Locale;
+import io.diagon.text.LowerCase;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -135,7 +135,7 @@ public enum Input {
 
     /** Returns the type that an unmapped field has. */
     private static ValueFormat.Kind valueType(Json value) {
-        return switch (value.asText().toLowerCase(Locale.ROOT)) {
+        return switch (LowerCase.of(value.asText())) {
             case "string" -> ValueFormat.Kind.STRING;
             case "byte", "short", "integer", "long" -> ValueFormat.Kind.LONG;
             case "unsigned_long" -> ValueFormat.Kind.UNSIGNED_LONG;
