@@ -323,9 +323,7 @@ class TermsAggregator final : public StreamingAggregator {
   }
   void find_all_verdicts() {
     // The errors of a regular expression must not reveal hidden terms.
-    for (size_t i = 0; i < context_.snapshot.segment_count(); ++i) {
-      if (context_.snapshot.segment(i).hides_documents()) return;
-    }
+    if (context_.snapshot.hides_documents()) return;
     const BitSet accepted =
         filter_.accepted_in(context_.snapshot.ordinals(source_.field()->name).terms(), *context_.deadline);
     for (uint32_t key = 0; key < accepted.size(); ++key) verdicts_[key] = accepted.get(key) ? 1 : 2;
