@@ -47,7 +47,7 @@ void order_buckets(std::vector<Candidate>& all, size_t wanted, const v1::TermsAg
   std::vector<uint32_t> positions(all.size());
   for (uint32_t i = 0; i < positions.size(); ++i) positions[i] = i;
   auto before = [&](uint32_t a, uint32_t b) {
-    if (criteria.size() > 2) CancellationScope::spend(criteria.size());  // the usual orders stay free of it
+    if (criteria.size() > 2) CancellationScope::spend(criteria.size());  // short orders skip the check
     for (const Criterion& criterion : criteria) {
       int compared = 0;
       if (criterion.by == Criterion::kKey) {

@@ -124,7 +124,7 @@ std::optional<std::span<const uint32_t>> CompositeKeys::competitive(const DocWin
 
 CompositeKeys::After CompositeKeys::after(const google::protobuf::RepeatedPtrField<v1::Value>& values) const {
   After after{std::vector<uint64_t>(words_, 0), false};
-  // An invalid value fails whatever the earlier ones find, because they also find the values of hidden documents.
+  // This loop validates all values. The next loop may stop early, and hidden documents affect where it stops.
   for (int p = 0; p < std::ssize(parts_); ++p) {
     if (values[p].kind_case() != v1::Value::KIND_NOT_SET) parts_[static_cast<size_t>(p)].source->place_of(values[p]);
   }

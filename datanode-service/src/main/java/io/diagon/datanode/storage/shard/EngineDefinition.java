@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 final class EngineDefinition {
     private static final Logger LOG = LoggerFactory.getLogger(EngineDefinition.class);
 
-    /** Of the definitions of all shards. They compile within some tens of milliseconds. */
+    /** Bounds the size of a definition times its shards. The engine compiles this much in tens of milliseconds. */
     private static final int SMALL_INDEX_BYTES = 256 << 10;
 
     /** The owners of indices take turns. Each shard has one task at most. */

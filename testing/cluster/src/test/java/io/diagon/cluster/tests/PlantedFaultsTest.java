@@ -171,7 +171,7 @@ class PlantedFaultsTest {
         cluster.http(node).get("/actuator/health/liveness");
     }
 
-    /** Each connection sends a byte from time to time, so none of them times out. */
+    /** The slow clients send one byte at each poll. This resets the read timeout of their connections. */
     @ParameterizedTest
     @ValueSource(strings = {"master-0", "data-node-0"})
     void inSlowConnectionsToThePortOfProbes(String node) throws IOException {
