@@ -217,6 +217,7 @@ void SubAggregators::result(uint32_t bucket, google::protobuf::RepeatedPtrField<
 }
 
 double SubAggregators::metric(uint32_t bucket, std::string_view path) const {
+  CancellationScope::spend(names_.size());
   for (size_t i = 0; i < names_.size(); ++i) {
     if (path == names_[i]) return aggregators_[i]->metric(bucket, "");
     if (path.size() <= names_[i].size() || !path.starts_with(names_[i])) continue;

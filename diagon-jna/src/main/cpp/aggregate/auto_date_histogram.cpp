@@ -72,7 +72,7 @@ class AutoDateHistogramAggregator final : public Aggregator {
   bool try_collect_window(const DocWindow& window) override { return try_collect_bucket(window, 0); }
   bool try_collect_bucket(const DocWindow& window, uint32_t owner) override {
     if (column_ == nullptr || !column_->is_dense() || column_->kind != Column::Kind::kLong ||
-        window.count < kMinWindowDocs || !prefers_windows())
+        window.count < kMinWindowDocs || !prefers_windows() || source_.hides_documents())
       return false;
     reserve_memory(context_, sizeof(OwnedWindow));
     make_room(spans_, owner, context_);

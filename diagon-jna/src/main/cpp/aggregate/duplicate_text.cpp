@@ -5,13 +5,14 @@
 
 #include "aggregate/hyperloglog.h"
 #include "base/hash.h"
+#include "base/hash_map.h"
 
 namespace diagon {
 
 DuplicateTextFilter::DuplicateTextFilter(const FieldDef& field, const AggregationContext& context)
     : field_(field), context_(context), path_(source_path(field)) {}
 
-const std::unordered_set<std::string>& DuplicateTextFilter::terms_of(size_t segment, uint32_t doc, uint32_t owner) {
+const HashSet<std::string>& DuplicateTextFilter::terms_of(size_t segment, uint32_t doc, uint32_t owner) {
   terms_.clear();
   std::string source = context_.snapshot.segment(segment).document(doc, true).source;
   if (source.empty()) return terms_;

@@ -2,9 +2,9 @@
 
 #include <cstdint>
 #include <string>
-#include <unordered_set>
 
 #include "aggregate/aggregator.h"
+#include "base/hash_map.h"
 #include "mapping/schema.h"
 #include "mapping/source_values.h"
 
@@ -19,7 +19,7 @@ class DuplicateTextFilter {
   // Removes the tokens of repeated text.
   void drop_repeats(TokenStream& tokens, uint32_t owner);
   // Returns the terms that a document has outside of repeated text. Valid until the next call.
-  const std::unordered_set<std::string>& terms_of(size_t segment, uint32_t doc, uint32_t owner);
+  const HashSet<std::string>& terms_of(size_t segment, uint32_t doc, uint32_t owner);
 
  private:
   static constexpr size_t kSequence = 6;  // tokens
@@ -29,8 +29,8 @@ class DuplicateTextFilter {
   std::string path_;  // of the text in documents
   SourceValues values_;
   TokenStream tokens_;
-  std::unordered_set<uint64_t> seen_;  // hashes of the sequences and their owners
-  std::unordered_set<std::string> terms_;
+  HashSet<uint64_t> seen_;  // hashes of the sequences and their owners
+  HashSet<std::string> terms_;
 };
 
 }  // namespace diagon

@@ -4,6 +4,7 @@
 
 #include "aggregate/aggregator.h"
 #include "aggregate/fixed_buckets.h"
+#include "base/cancellation.h"
 #include "query/join_side.h"
 
 namespace diagon {
@@ -66,6 +67,7 @@ class JoinAggregator final : public Aggregator {
       if (std::exchange(segment, batch.segment) != batch.segment) buckets_.begin_segment(segment);
       for (size_t i = 0; i < batch.docs.size(); ++i) {
         auto begin = owners_.begin() + ends_[batch.keys[i]], end = owners_.begin() + ends_[batch.keys[i] + 1];
+        CancellationScope::spend(static_cast<uint64_t>(end - begin));
         if (to_parents_) {  // an owner may have several children of one parent
           std::sort(begin, end);
           end = std::unique(begin, end);

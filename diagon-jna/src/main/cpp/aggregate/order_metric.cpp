@@ -6,7 +6,7 @@ std::unique_ptr<OrderMetric> OrderMetric::of(const v1::Aggregation& terms, const
                                              const AggregationContext& context) {
   constexpr uint64_t kMaxKeysPerMatch = 8;  // for fewer matches, their buckets are smaller than the array
   if (terms.terms().order().empty() || terms.terms().shard_size() == 0 || terms.terms().max_doc_count() != 0 ||
-      context.max_matches < keys.size() / kMaxKeysPerMatch)
+      context.max_matches < keys.size() / kMaxKeysPerMatch || source.hides_documents())
     return nullptr;
   for (size_t segment = 0; segment < context.snapshot.segment_count(); ++segment) {
     if (const Column* column = source.column(segment); column != nullptr && column->multi_valued()) return nullptr;

@@ -108,7 +108,8 @@ class PercentilesAggregator final : public StreamingAggregator {
   // Whether each document has at most one narrow code and documents without one are ignored. Values of owner 0 are then
   // buffered as column codes, which sort faster than doubles.
   bool has_codes() const {
-    return column_ != nullptr && column_->is_narrow() && is_finite() && !column_->multi_valued() && !source_.missing();
+    return column_ != nullptr && column_->is_narrow() && is_finite() && !column_->multi_valued() &&
+           !source_.missing() && !source_.hides_documents();
   }
   void take_codes() {
     if (codes_.empty()) return;

@@ -1,7 +1,6 @@
 #include <algorithm>
 #include <optional>
 #include <tuple>
-#include <unordered_map>
 #include <vector>
 
 #include "aggregate/aggregator.h"
@@ -9,6 +8,7 @@
 #include "aggregate/key_counts.h"
 #include "aggregate/values_source.h"
 #include "base/error.h"
+#include "base/hash_map.h"
 #include "query/compiler.h"
 
 namespace diagon {
@@ -81,7 +81,7 @@ class SamplerAggregator final : public Aggregator {
   // Keeps the best documents of each value, then the best of those.
   void diversify(std::vector<Sample>& best) const {
     std::sort(best.begin(), best.end(), better);
-    std::unordered_map<int64_t, uint32_t> counts;
+    HashMap<int64_t, uint32_t> counts;
     std::erase_if(best, [&](const Sample& sample) { return ++counts[sample.key] > per_value_; });
     if (best.size() > size_) best.resize(size_);
   }

@@ -19,6 +19,7 @@
 #include "aggregate/streaming_aggregator.h"
 #include "aggregate/values_source.h"
 #include "base/hash.h"
+#include "base/hash_map.h"
 #include "query/script/script.h"
 #include "segment/field_texts.h"
 
@@ -88,8 +89,8 @@ class TermsAggregator final : public StreamingAggregator {
         }
       });
     }
-    size_t read = SIZE_MAX;                                  // the document that has these terms
-    const std::unordered_set<std::string>* terms = nullptr;  // those outside of repeated text
+    size_t read = SIZE_MAX;                       // the document that has these terms
+    const HashSet<std::string>* terms = nullptr;  // those outside of repeated text
     collect_each(column_, docs, owners, [&](size_t i, int64_t value) -> std::optional<int64_t> {
       if (duplicates_) {
         if (read != i) terms = &duplicates_->terms_of(segment_, docs[i], owner_at(owners, i));

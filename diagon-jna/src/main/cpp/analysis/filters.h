@@ -3,17 +3,13 @@
 #include <optional>
 #include <string>
 #include <string_view>
-#include <unordered_set>
 
 #include "analysis/token_stream.h"
+#include "base/hash_map.h"
 
 namespace diagon {
 
-struct WordHash {
-  using is_transparent = void;
-  size_t operator()(std::string_view word) const noexcept { return std::hash<std::string_view>()(word); }
-};
-using StopWords = std::unordered_set<std::string, WordHash, std::equal_to<>>;
+using StopWords = HashSet<std::string>;
 const StopWords& english_stop_words();
 
 // Maps each code point by itself. Returns nothing if ICU does not know one of them.

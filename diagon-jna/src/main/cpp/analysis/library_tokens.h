@@ -7,6 +7,7 @@
 #include <vector>
 
 #include "analysis/registry.h"
+#include "base/hash.h"
 #include "base/memory.h"
 
 namespace diagon {
@@ -33,7 +34,7 @@ class PreparedTokens {
   using Key = std::pair<const Analyzer*, std::string_view>;
   struct KeyHash {
     size_t operator()(const Key& key) const noexcept {
-      return std::hash<std::string_view>()(key.second) ^ std::hash<const Analyzer*>()(key.first);
+      return seeded_hash(key.second) ^ std::hash<const Analyzer*>()(key.first);
     }
   };
 

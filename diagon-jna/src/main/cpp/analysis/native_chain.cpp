@@ -116,6 +116,8 @@ class ChainBuilder {
 
   bool stop(const Component& definition) {
     const v1::StringList* given = parameter(definition, "stopwords");
+    constexpr int64_t kMaxCopiedWords = 20'000;  // each analyzer has its own set
+    if (given != nullptr && int64_t{given->values_size()} * settings_.analyzers_size() > kMaxCopiedWords) return false;
     auto words = std::make_shared<StopWords>(given == nullptr ? english_stop_words() : StopWords());
     for (int i = 0; given != nullptr && i < given->values_size(); ++i) {
       const std::string& word = given->values(i);

@@ -4,6 +4,7 @@
 
 #include <cstddef>
 #include <cstdint>
+#include <mutex>
 
 #include "base/error.h"
 
@@ -31,6 +32,12 @@ class EventLoop {
   // The same for work on a request or a document of this size.
   static void leave_if_large(size_t bytes) {
     if (bytes > kMaxInputBytes) leave();
+  }
+  // Locks a mutex that another thread may hold for long. An event loop leaves instead of waiting.
+  static std::unique_lock<std::mutex> lock_or_leave(std::mutex& mutex) {
+    if (mutex.try_lock()) return {mutex, std::adopt_lock};
+    leave();
+    return std::unique_lock(mutex);
   }
 
  private:

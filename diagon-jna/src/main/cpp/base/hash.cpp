@@ -1,5 +1,7 @@
 #include "base/hash.h"
 
+#include <xxhash.h>
+
 #include <algorithm>
 #include <random>
 
@@ -36,5 +38,9 @@ uint64_t murmur3_64(std::string_view bytes) noexcept {
 }
 
 const uint64_t kHashSeed = uint64_t{std::random_device()()} << 32 | std::random_device()();
+
+uint64_t seeded_hash(std::string_view bytes) noexcept {
+  return XXH3_64bits_withSeed(bytes.data(), bytes.size(), kHashSeed);
+}
 
 }  // namespace diagon

@@ -10,6 +10,9 @@ namespace diagon {
 // Differs in each process, so a user cannot choose keys that collide in a table. No file and no order may depend on it.
 extern const uint64_t kHashSeed;
 
+// XXH3 with kHashSeed.
+uint64_t seeded_hash(std::string_view bytes) noexcept;
+
 // The finalizer of MurmurHash3_x86_32.
 inline uint32_t mix_bits32(uint32_t hash) noexcept {
   hash = (hash ^ (hash >> 16)) * 0x85EBCA6B;

@@ -9,6 +9,7 @@
 #include <string>
 #include <string_view>
 
+#include "base/cancellation.h"
 #include "base/lazy.h"
 #include "columns/sorted_values.h"
 #include "columns/value_index.h"
@@ -136,7 +137,9 @@ class ColumnCursor {
   // Calls f(value) for each value of the document, ascending. Returns whether it has one.
   template <typename F>
   bool each_value(uint32_t doc, F&& f) {
+    constexpr uint64_t kFewValues = 16;
     const auto [begin, end] = indexes_of(doc);
+    if (end - begin > kFewValues) CancellationScope::spend(end - begin);
     for (uint64_t at = begin; at < end; ++at) f(column_.value_of(codes_[at]));
     return begin != end;
   }
@@ -160,6 +163,7 @@ inline uint64_t in_unsigned_order(Column::Kind kind, int64_t value) noexcept {
 // Calls value(i, v) for every value v of docs[i], ascending, and none(i) if docs[i] has no value.
 template <typename V, typename N>
 void each_value(const Column* column, std::span<const uint32_t> docs, V&& value, N&& none) {
+  CancellationScope::spend(docs.size());
   if (column == nullptr) {
     for (size_t i = 0; i < docs.size(); ++i) none(i);
   } else if (column->is_dense()) {

@@ -1,5 +1,6 @@
 #pragma once
 
+#include <algorithm>
 #include <cstdint>
 #include <map>
 #include <memory>
@@ -8,6 +9,7 @@
 #include <string_view>
 #include <vector>
 
+#include "base/event_loop.h"
 #include "base/memory.h"
 #include "columns/column.h"
 
@@ -78,18 +80,22 @@ class GlobalOrdinalsCache {
 
   template <typename F>
   const GlobalOrdinals& get(std::string_view field, F&& columns_of) const {
-    std::lock_guard lock(mutex_);
-    auto found = fields_.find(field);
-    if (found != fields_.end()) return *found->second;
     const std::vector<const Column*> columns = columns_of(field);
+    const Key key(field, std::ranges::count(columns, nullptr));
+    const auto lock = EventLoop::lock_or_leave(mutex_);
+    auto found = fields_.find(key);
+    if (found != fields_.end()) return *found->second;
     auto built = recent_ == nullptr ? std::make_shared<const GlobalOrdinals>(columns) : recent_->build(field, columns);
-    return *fields_.emplace(field, std::move(built)).first->second;
+    return *fields_.emplace(key, std::move(built)).first->second;
   }
 
  private:
+  // The field, and the number of segments without its column. Fielddata adds columns later.
+  using Key = std::pair<std::string, int64_t>;
+
   const std::shared_ptr<RecentOrdinals> recent_;
   mutable std::mutex mutex_;
-  mutable std::map<std::string, std::shared_ptr<const GlobalOrdinals>, std::less<>> fields_;
+  mutable std::map<Key, std::shared_ptr<const GlobalOrdinals>> fields_;
 };
 
 }  // namespace diagon

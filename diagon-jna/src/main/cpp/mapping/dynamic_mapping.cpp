@@ -5,6 +5,7 @@
 
 #include "base/depth_guard.h"
 #include "base/error.h"
+#include "base/hash_map.h"
 #include "base/text_library.h"
 #include "mapping/schema.h"
 #include "values/date.h"
@@ -156,7 +157,7 @@ bool is_plain_object(const v1::FieldMapping& field) {
 using Properties = google::protobuf::RepeatedPtrField<v1::FieldMapping>;
 
 void add_properties(const Properties& missing, Properties& into) {
-  std::unordered_map<std::string_view, v1::FieldMapping*> known;
+  HashMap<std::string_view, v1::FieldMapping*> known;
   for (auto& field : into) known.emplace(field.name(), &field);
   for (const auto& field : missing) {
     if (auto found = known.find(field.name()); found != known.end())
@@ -253,8 +254,6 @@ bool MissingFields::infer(const std::string& path, const element& value) {
   if (const v1::DynamicTemplate* chosen = find_template(mapping, path, type)) {
     field = chosen->mapping();
     substitute(field, name, type);
-    if ((path_bytes_ += field.ByteSizeLong()) > kMaxPathBytes)  // each field is a copy of its template
-      reject_argument("the new fields of the document are too many or too large");
     field.set_name(name);
     if (chosen->type_from_value()) set_default_type(field, type);
   } else {
@@ -262,6 +261,8 @@ bool MissingFields::infer(const std::string& path, const element& value) {
     if (type == "string") add_keyword(field);
   }
   set_date_format(field, date_format);
+  path_bytes_ += field.ByteSizeLong() - name.size();  // each field copies its template and its format
+  if (path_bytes_ > kMaxPathBytes) reject_argument("the new fields of the document are too many or too large");
   count(static_cast<size_t>(field.fields_size()));
   return type == "object" && is_plain_object(field);
 }

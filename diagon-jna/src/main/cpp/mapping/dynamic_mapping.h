@@ -5,8 +5,8 @@
 #include <memory>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 
+#include "base/hash_map.h"
 #include "diagon/v1/mapping.pb.h"
 
 namespace diagon {
@@ -42,9 +42,9 @@ class MissingFields {
   const Schema& schema_;
   const MappingLimits limits_;
   v1::IndexMapping& missing_;
-  size_t fields_;                                              // number of fields in the mapping and in missing_
-  size_t path_bytes_ = 0;                                      // of the keys of places_, and of applied templates
-  std::unordered_map<std::string, v1::FieldMapping*> places_;  // mappings in missing_ by path
+  size_t fields_;                                   // number of fields in the mapping and in missing_
+  size_t path_bytes_ = 0;                           // of the keys of places_, and of applied templates
+  HashMap<std::string, v1::FieldMapping*> places_;  // mappings in missing_ by path
 };
 
 // Adds the fields that MissingFields has collected.

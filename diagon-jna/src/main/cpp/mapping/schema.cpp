@@ -2,7 +2,6 @@
 #include "mapping/schema.h"
 
 #include <simdjson.h>
-#include <xxhash.h>
 
 #include <algorithm>
 #include <bit>
@@ -412,14 +411,14 @@ void Schema::add_join(const v1::FieldMapping& mapping, FieldDef& field) {
 // More than half of the slots stay empty, so linear probing is short and always ends.
 Members::Members(const std::vector<Member>& members) : slots_(std::bit_ceil(2 * members.size() + 1)) {
   for (const Member& member : members) {
-    size_t at = XXH3_64bits(member.name.data(), member.name.size());
+    size_t at = seeded_hash(member.name);
     while (!slots_[at &= slots_.size() - 1].name.empty()) ++at;
     slots_[at] = member;
   }
 }
 
 const Members::Member* Members::find(std::string_view name) const noexcept {
-  for (size_t at = XXH3_64bits(name.data(), name.size()); !slots_[at &= slots_.size() - 1].name.empty(); ++at) {
+  for (size_t at = seeded_hash(name); !slots_[at &= slots_.size() - 1].name.empty(); ++at) {
     if (slots_[at].name == name) return &slots_[at];
   }
   return nullptr;

@@ -9,10 +9,10 @@
 #include <set>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <vector>
 
 #include "analysis/registry.h"
+#include "base/hash_map.h"
 #include "base/memory.h"
 #include "columns/column.h"
 #include "diagon/v1/mapping.pb.h"
@@ -286,7 +286,7 @@ class Schema {
   std::map<std::string, ObjectDef, std::less<>> objects_;
   std::map<std::string, NestedDef, std::less<>> nested_;
   std::map<std::string, std::string, std::less<>> aliases_;
-  std::unordered_map<std::string_view, const FieldDef*> by_name_;  // fields and aliases
+  HashMap<std::string_view, const FieldDef*> by_name_;  // fields and aliases
   TrackedMemory held_{MemoryCategory::kShards};
   static inline std::atomic<uint64_t> last_id_{0};
   uint64_t id_ = ++last_id_;

@@ -100,6 +100,7 @@ QueryContext QueryContext::at(const NestedDef* other) const {
   const Snapshot& documents = *snapshot.nested(other == nullptr ? "" : other->path);
   QueryContext context{documents, now_millis, statistics, max_buckets, memory,  deadline,
                        other,     nullptr,    nullptr,    unmapped,    explains};
+  context.is_dls_rule = is_dls_rule;
   context.knn_results = knn_results;
   context.derived = derived;
   context.rules = rules;
@@ -122,6 +123,7 @@ QueryContext QueryContext::for_thread(MemoryBudget& its_memory, const Deadline& 
 
 TermStatistics term_statistics(const Snapshot& snapshot, std::string_view field, std::string_view term) {
   TermStatistics sum;
+  CancellationScope::spend(snapshot.segment_count() + term.size());
   for (size_t i = 0; i < snapshot.segment_count(); ++i) {
     const InvertedField* inverted = snapshot.segment(i).inverted(field);
     if (inverted == nullptr) continue;

@@ -84,6 +84,7 @@ struct QueryContext {
   UnmappedFields unmapped = UnmappedFields::kMatchNothing;
   bool explains = false;         // weights have descriptions
   Profiler* profiler = nullptr;  // null: the request is not profiled
+  bool is_dls_rule = false;      // it sees hidden documents, so it runs no script
   bool checks_scripts = false;   // scripts are compiled even if no document needs them
 
   KnnResults* knn_results = nullptr;  // null: each use of a knn query searches again

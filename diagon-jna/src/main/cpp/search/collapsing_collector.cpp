@@ -1,8 +1,8 @@
 #include "search/collapsing_collector.h"
 
 #include <algorithm>
-#include <unordered_set>
 
+#include "base/hash_map.h"
 #include "query/scorer.h"
 #include "search/fetcher.h"
 
@@ -60,6 +60,7 @@ void CollapsingCollector::begin_segment(size_t segment, uint32_t base) {
   const uint64_t codes = column_ == nullptr ? 0 : std::min<uint64_t>(column_->max_code, size_) + 1;
   wanted_ = std::min<uint64_t>(size_, codes + (column_ != nullptr && column_->is_dense() ? 0 : 1));
   if (column_ != nullptr && column_->multi_valued()) wanted_ = size_;  // no skip may hide the error
+  if (snapshot_.hides_documents()) wanted_ = size_;
 }
 
 void CollapsingCollector::collect(std::span<const uint32_t> docs, const double* scores, const uint32_t*) {
@@ -105,7 +106,7 @@ void CollapsingCollector::keep_best() {
 }
 
 void CollapsingCollector::remove_duplicates(std::vector<FieldDoc>& hits) const {
-  std::unordered_set<std::string> seen;
+  HashSet<std::string> seen;
   std::erase_if(hits, [&](const FieldDoc& hit) { return !seen.insert(value_of(hit.doc).SerializeAsString()).second; });
 }
 

@@ -1,9 +1,9 @@
 #pragma once
 
 #include <optional>
-#include <unordered_map>
 #include <vector>
 
+#include "base/hash_map.h"
 #include "mapping/schema.h"
 #include "search/top_field_collector.h"
 
@@ -36,10 +36,10 @@ class CollapsingCollector final : public TopFieldCollector {
   const Snapshot& snapshot_;
   const FieldDef* field_;
   const Column* column_ = nullptr;
-  std::unordered_map<Group, size_t> places_;  // the place of each group of the segment in Hits::heap, which is no heap
-  std::vector<int64_t> worst_;                // see last_keys
-  size_t wanted_ = 0;                         // the most groups that the segment can add to the top hits
-  size_t changes_ = 0;                        // of the hits since keep_best
+  HashMap<Group, size_t> places_;  // the place of each group of the segment in Hits::heap, which is no heap
+  std::vector<int64_t> worst_;     // see last_keys
+  size_t wanted_ = 0;              // the most groups that the segment can add to the top hits
+  size_t changes_ = 0;             // of the hits since keep_best
 };
 
 }  // namespace diagon

@@ -115,6 +115,7 @@ class DistanceComparator final : public FieldComparator {
       const double distance = haversine_to_meters(std::max(value, 0.0)) / unit_;
       picked = takes_min ? std::min(picked, distance) : std::max(picked, distance);
     };
+    CancellationScope::spend(origins_.size());
     for (const GeoOrigin& origin : origins_) {
       if (low == high) {
         add(nearest, haversine(origin.point(), decode_point(low)));

@@ -34,11 +34,7 @@ void SegmentCore::verify() const {
   }
 }
 
-const NestedDocuments* SegmentCore::nested(std::string_view path) const {
-  auto found = std::find_if(nested_.begin(), nested_.end(),
-                            [path](const NestedDocuments& documents) { return documents.path == path; });
-  return found == nested_.end() ? nullptr : &*found;
-}
+const NestedDocuments* SegmentCore::nested(std::string_view path) const { return find_nested(nested_, path); }
 
 std::vector<const VectorField*> SegmentCore::vectors() const {
   std::vector<const VectorField*> all;
@@ -122,6 +118,8 @@ NestedSegment::NestedSegment(const NestedDocuments* documents, const SegmentRead
 
 NestedSnapshot::NestedSnapshot(const std::string& path, const std::vector<Segment>& segments, const Snapshot& outer)
     : outer_(outer) {
+  held_.set(sizeof(NestedSnapshot) + segments.size() * (sizeof(NestedSegment) + sizeof(uint32_t)));
+  segments_.reserve(segments.size());
   for (size_t i = 0; i < segments.size(); ++i)
     segments_.emplace_back(segments[i].core()->nested(path), outer.segment(i));
   bases_ = bases_of(segments_);
@@ -140,10 +138,7 @@ ShardSnapshot::ShardSnapshot(uint64_t generation, std::vector<Segment> segments,
       schema_(std::move(schema)),
       name_(std::move(name)),
       ordinals_(std::move(recent)),
-      query_cache_(std::move(query_cache)) {
-  for (const auto& [path, definition] : schema_->nested())  // in ascending order, so outer paths come first
-    nested_.try_emplace(path, path, segments_, *nested(definition.outer == nullptr ? "" : definition.outer->path));
-}
+      query_cache_(std::move(query_cache)) {}
 
 const GlobalOrdinals& ShardSnapshot::ordinals(std::string_view field) const {
   return ordinals_of(ordinals_, segments_, field);
@@ -151,8 +146,12 @@ const GlobalOrdinals& ShardSnapshot::ordinals(std::string_view field) const {
 
 const Snapshot* ShardSnapshot::nested(std::string_view path) const {
   if (path.empty()) return this;
-  auto found = nested_.find(path);
-  return found == nested_.end() ? nullptr : &found->second;
+  const auto defined = schema_->nested().find(path);
+  if (defined == schema_->nested().end()) return nullptr;
+  const auto& [name, definition] = *defined;
+  const Snapshot& outer = *nested(definition.outer == nullptr ? "" : definition.outer->path);
+  const std::lock_guard lock(nested_mutex_);
+  return &nested_.try_emplace(&definition, name, segments_, outer).first->second;
 }
 
 }  // namespace diagon

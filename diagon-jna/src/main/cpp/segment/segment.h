@@ -154,6 +154,7 @@ class NestedSnapshot final : public Snapshot {
 
  private:
   const Snapshot& outer_;
+  TrackedMemory held_{MemoryCategory::kShards};
   std::vector<NestedSegment> segments_;
   std::vector<uint32_t> bases_;
   GlobalOrdinalsCache ordinals_;
@@ -197,7 +198,8 @@ class ShardSnapshot final : public Snapshot {
   std::vector<uint32_t> bases_;
   std::shared_ptr<const Schema> schema_;
   ShardName name_;
-  std::map<std::string, NestedSnapshot, std::less<>> nested_;  // by path
+  mutable std::mutex nested_mutex_;
+  mutable std::map<const NestedDef*, NestedSnapshot> nested_;  // built on first use: each has a part for each segment
   GlobalOrdinalsCache ordinals_;
   std::shared_ptr<QueryCache> query_cache_;
   mutable Views views_;

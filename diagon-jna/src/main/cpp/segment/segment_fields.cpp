@@ -7,6 +7,7 @@
 
 #include "base/allocation_guard.h"
 #include "base/error.h"
+#include "base/event_loop.h"
 #include "base/memory.h"
 #include "columns/column_writer.h"
 #include "mapping/schema.h"
@@ -98,7 +99,7 @@ const VectorField* SegmentFields::vectors(std::string_view field) const { return
 const Column* SegmentFields::column(std::string_view field) const {
   const Column* stored = stored_column(field);
   if (stored != nullptr || fielddata_ == nullptr || fielddata_->empty) return stored;
-  std::lock_guard lock(fielddata_->mutex);
+  const auto lock = EventLoop::lock_or_leave(fielddata_->mutex);
   auto loaded = fielddata_->fields.find(field);
   return loaded == fielddata_->fields.end() ? nullptr : loaded->second.column.get();
 }
@@ -107,7 +108,7 @@ void SegmentFields::load_fielddata(const FieldDef& field, const SegmentReader& r
   const std::string& mapped = field.filter ? field.filter->field : field.name;
   const InvertedField* source = inverted(mapped);
   if (fielddata_ == nullptr || (source == nullptr && mapped != "_id" && mapped != "_seq_no")) return;
-  std::lock_guard lock(fielddata_->mutex);
+  const auto lock = EventLoop::lock_or_leave(fielddata_->mutex);
   if (fielddata_->fields.contains(field.name)) return;
   ColumnInMemory column =
       source != nullptr ? uninvert(*source, field.filter, max_doc_) : metadata_column(mapped, reader);
@@ -120,7 +121,7 @@ void SegmentFields::load_fielddata(const FieldDef& field, const SegmentReader& r
 
 std::map<std::string, uint64_t> SegmentFields::fielddata_bytes() const {
   if (fielddata_ == nullptr || fielddata_->empty) return {};
-  std::lock_guard lock(fielddata_->mutex);
+  const auto lock = EventLoop::lock_or_leave(fielddata_->mutex);
   return fielddata_->bytes;
 }
 
@@ -178,10 +179,16 @@ bool is_inside(std::string_view path, std::string_view outer) noexcept {
   return path.size() > outer.size() && path.starts_with(outer) && path[outer.size()] == '.';
 }
 
+const NestedDocuments* find_nested(const std::vector<NestedDocuments>& all, std::string_view path) noexcept {
+  const auto found = std::ranges::lower_bound(all, path, std::less<>(), &NestedDocuments::path);
+  return found == all.end() || found->path != path ? nullptr : &*found;
+}
+
 const NestedDocuments* find_outer(const std::vector<NestedDocuments>& all, std::string_view path) noexcept {
-  auto found = std::find_if(all.rbegin(), all.rend(),
-                            [path](const NestedDocuments& outer) { return is_inside(path, outer.path); });
-  return found == all.rend() ? nullptr : &*found;
+  for (size_t dot; (dot = path.rfind('.')) != std::string_view::npos;) {
+    if (const NestedDocuments* outer = find_nested(all, path = path.substr(0, dot))) return outer;
+  }
+  return nullptr;
 }
 
 }  // namespace diagon

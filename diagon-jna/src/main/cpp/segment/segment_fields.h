@@ -119,5 +119,7 @@ bool is_inside(std::string_view path, std::string_view outer) noexcept;
 
 // Returns the innermost of the given nested documents around the path, or null. They are in ascending order of paths.
 const NestedDocuments* find_outer(const std::vector<NestedDocuments>& all, std::string_view path) noexcept;
+// Returns those with this path, or null.
+const NestedDocuments* find_nested(const std::vector<NestedDocuments>& all, std::string_view path) noexcept;
 
 }  // namespace diagon

@@ -143,7 +143,7 @@ class TermTable {
 
   std::string_view keep(std::string_view term) {
     if (chunks_.empty() || used_ + term.size() > capacity_) {
-      capacity_ = std::max(kChunk, term.size());
+      capacity_ = std::max(std::min(kChunk, kept_bytes_), term.size());  // a buffer may have thousands of tables
       chunks_.push_back(std::make_unique_for_overwrite<char[]>(capacity_));
       used_ = 0;
     }

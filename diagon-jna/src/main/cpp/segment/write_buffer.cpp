@@ -52,7 +52,10 @@ void WriteBuffer::index(const ParsedDocuments& documents, size_t number) {
     auto& [last_fields, buffer] = by_number_[value.field->number + ParsedDocuments::kMetadataFields];
     if (std::exchange(last_fields, fields) != fields) {
       auto& owner = fields->by_name[value.field->name];
-      if (owner == nullptr) owner = std::make_unique<FieldBuffer>(*value.field);
+      if (owner == nullptr) {
+        owner = std::make_unique<FieldBuffer>(*value.field);
+        memory_ += sizeof(FieldBuffer) + value.field->name.size();
+      }
       buffer = owner->takes(*value.field) ? owner.get() : nullptr;
     }
     if (buffer == nullptr) continue;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <bit>
 
+#include "base/hash_map.h"
 #include "base/utf8.h"
 #include "shard/commit.h"
 #include "shard/remote_segment.h"
@@ -76,6 +77,10 @@ void combine(const v1::CombineRequest& request, const std::shared_ptr<PageCache>
   if (docs > kMaxDocs)
     reject_argument("number of documents in the shard cannot exceed [" + std::to_string(kMaxDocs) + "]");
   std::ranges::stable_sort(combined.tombstones, {}, [](const Tombstone& each) { return each.numbers.seq_no; });
+  HashSet<std::string> seen;  // a split gives each shard all tombstones, and a shrink needs one for each id
+  const auto older = std::remove_if(combined.tombstones.rbegin(), combined.tombstones.rend(),
+                                    [&](const Tombstone& each) { return !seen.insert(each.id).second; });
+  combined.tombstones.erase(combined.tombstones.begin(), older.base());
   write_commit(request.directory(), combined);
 }
 

@@ -1,8 +1,7 @@
 #include "shard/later_fields.h"
 
-#include <unordered_set>
-
 #include "base/error.h"
+#include "base/hash_map.h"
 #include "mapping/dynamic_mapping.h"
 
 namespace diagon {
@@ -50,7 +49,7 @@ void add_later_fields(std::shared_ptr<const Schema> schema, const StoppedWrite& 
   // The field of a template can change an earlier document, for example by its null_value.
   if (schema->mapping().dynamic_templates_size() > 0) return;
   v1::IndexMapping all = missing;
-  std::unordered_set<std::string_view> ids;
+  HashSet<std::string_view> ids;
   size_t bytes = 0;
   int end = write.position, schemas = 0;
   for (int i = write.position; i < write.batch.operations_size() && schemas < kLookAheadSchemas; ++i) {

@@ -82,10 +82,11 @@ void Shard::apply_analysis(const v1::AnalysisSettings& analysis) {
 // Searches resolve fields by the schema of their snapshot, so there has to be a new one.
 void Shard::replace_schema_locked(std::shared_ptr<const Schema> schema) {
   clear_query_cache();  // its keys have the old schema
-  std::lock_guard publish(snapshot_mutex_);
-  schema_ = std::move(schema);
-  snapshot_ = std::make_shared<const ShardSnapshot>(++generation_, snapshot_->segments(), schema_, name_,
+  auto next = std::make_shared<const ShardSnapshot>(++generation_, snapshot_->segments(), schema, name_,
                                                     recent_ordinals_, query_cache_);
+  const std::lock_guard publish(snapshot_mutex_);  // event loops wait for it, so the old ones are freed afterwards
+  schema_.swap(schema);
+  snapshot_.swap(next);
 }
 
 void Shard::clear_query_cache() {

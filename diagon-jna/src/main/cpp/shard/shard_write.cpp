@@ -3,6 +3,7 @@
 
 #include "base/allocation_guard.h"
 #include "base/error.h"
+#include "base/event_loop.h"
 #include "base/feature_level.h"
 #include "base/utf8.h"
 #include "shard/later_fields.h"
@@ -104,6 +105,17 @@ void admit_for_owner(const v1::WriteBatch& batch, Shard& shard, std::mutex& stat
   }
 }
 
+// Whether a primary applies the next operation in the same call. Otherwise the host logs the results and calls again.
+bool may_go_on(size_t definition_bytes) {
+  constexpr size_t kMaxDefinitionBytes = 1 << 20;
+  try {
+    AllocationGuard::admit_growth();
+  } catch (const std::bad_alloc&) {
+    return false;
+  }
+  return definition_bytes < kMaxDefinitionBytes;
+}
+
 }  // namespace
 
 std::shared_ptr<PreparedBatch> Shard::prepare(v1::WriteBatch batch, QueryIndexer index_query) {
@@ -133,6 +145,7 @@ v1::WriteBatchResult Shard::write(v1::WriteBatch batch, QueryIndexer index_query
   refresh_if_full(max_bytes);  // fails before anything is written
   if (batch.origin() == v1::PRIMARY && replayed_.schema) replayed_ = {};
   bool may_refresh = true;
+  size_t definition_bytes = 0;
   for (auto& operation : *batch.mutable_operations()) {
     if (batch.origin() == v1::HISTORY && !operation.definition().empty() && operation.definition() != replayed_.bytes)
       replayed_ = LoggedDefinition::parse(operation.definition(), *schema(), name_.index);
@@ -161,6 +174,8 @@ v1::WriteBatchResult Shard::write(v1::WriteBatch batch, QueryIndexer index_query
       if (error.code() != ErrorCode::kDiskFull && error.code() != ErrorCode::kCircuitBreaking) throw;
       may_refresh = false;  // the batch is in the buffer; the next one fails
     }
+    definition_bytes += result.definition().size();
+    if (batch.origin() == v1::PRIMARY && !may_go_on(definition_bytes)) break;
   }
   if (results.has_mapping_update() && batch.origin() == v1::PRIMARY && !has_remote_segments_) {
     const auto exists = [&](const std::string& id) {
@@ -196,6 +211,7 @@ bool Shard::apply(v1::WriteOperation& operation, const v1::WriteBatch& batch, Pa
       const ParseOptions options = parse_options(batch, operation, parsing.index_query);
       is_mapped = parsing.own.add(*own_schema, document, options, missing);
       if (!is_mapped && primary) {
+        const AllocationGuard guard;
         std::string extension = missing.SerializeAsString();
         if (own_schema != parsing.extended_from || extension != parsing.extension) {
           parsing.extended = with_fields(*own_schema, missing);
@@ -213,6 +229,8 @@ bool Shard::apply(v1::WriteOperation& operation, const v1::WriteBatch& batch, Pa
     }
   } catch (const Error& error) {
     failure = error;
+  } catch (const std::bad_alloc&) {
+    failure = Error(ErrorCode::kCircuitBreaking, kMemoryExhausted);
   }
 
   const std::lock_guard writing(write_mutex_);
@@ -357,7 +375,7 @@ void Shard::answer(const v1::GetRequest::Document& wanted, bool realtime, v1::Ge
         return answer_get(wanted, segment.document_for_get(*doc, wanted.source()), answer);
     }
   }
-  std::unique_lock lock(state_mutex_);
+  auto lock = EventLoop::lock_or_leave(state_mutex_);
   if (const StoredDocument* document = realtime ? find_buffered_locked(wanted.id()) : nullptr)
     return answer_get(wanted, *document, answer);
   if (const auto found = realtime ? find_in_segments_locked(id) : std::nullopt) {

@@ -4,9 +4,9 @@
 #include <list>
 #include <string>
 #include <string_view>
-#include <unordered_map>
 #include <vector>
 
+#include "base/hash_map.h"
 #include "base/memory.h"
 #include "segment/stored_fields.h"
 #include "store/section_file.h"
@@ -44,7 +44,7 @@ class Tombstones {
 
   TrackedMemory held_{MemoryCategory::kShards};
   std::list<Tombstone> all_;
-  std::unordered_map<std::string_view, const Tombstone*> last_;
+  HashMap<std::string_view, const Tombstone*> last_;
 };
 
 // Writes these sections:

@@ -1,11 +1,11 @@
 #include "aggregate/table/source_arrays.h"
 
 #include <algorithm>
-#include <unordered_map>
 #include <utility>
 #include <vector>
 
 #include "base/depth_guard.h"
+#include "base/hash_map.h"
 #include "mapping/source_parser.h"
 #include "segment/stored_fields.h"
 
@@ -57,7 +57,7 @@ class ArrayFinder {
   }
 
   // For each field and each of its parents: the number of the last source that had a scalar there.
-  std::unordered_map<std::string, uint64_t> last_source_;
+  HashMap<std::string, uint64_t> last_source_;
   uint64_t sources_ = 0;
   SourceParser parser_;
 };

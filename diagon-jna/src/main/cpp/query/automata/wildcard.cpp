@@ -32,7 +32,6 @@ class WildcardAutomaton {
   bool takes_rest(State at) const { return units_[at] == kAnySequence || units_[at] == 0xFFFD; }
   bool accepts(State at, std::string_view rest) const {
     constexpr size_t kLongTerm = 256;  // the time may be quadratic
-    if (rest.size() > kLongTerm) CancellationScope::check();
     // On a mismatch only the last "*" takes one more character; earlier ones never need to.
     State after_star = 0;
     for (size_t read = 0, retry = 0; read < rest.size();) {
@@ -41,6 +40,7 @@ class WildcardAutomaton {
         retry = read;
       } else if (!step(at, read_code_point(rest, read))) {
         if (after_star == 0) return false;
+        if (rest.size() > kLongTerm) CancellationScope::spend(read - retry);
         read_code_point(rest, retry);
         read = retry;
         at = after_star;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <cmath>
 
+#include "base/cancellation.h"
 #include "query/scorers/batch.h"
 #include "values/number.h"
 
@@ -124,6 +125,7 @@ void SegmentFunctions::find_factors(std::span<const uint32_t> docs, const double
   factors_.assign(count, {});
   buffer_.resize(count);
   for (auto& each : functions_) {
+    CancellationScope::spend(count);
     selected_.assign(docs.begin(), docs.end());
     uint32_t* selected = selected_.data();
     uint32_t size = keep_if(selected, nullptr, count, [&](uint32_t i) { return !all_.is_complete(factors_[i]); });

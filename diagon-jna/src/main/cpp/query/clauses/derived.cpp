@@ -93,6 +93,7 @@ const std::string* field_of(const v1::Query& query) {
 }
 
 WeightPtr compile_derived(Compiler& compiler, const v1::Query& query, float boost) {
+  if (compiler.context().is_dls_rule) throw Error(ErrorCode::kScript, "a dls query can not use a derived field");
   auto field = DerivedField::find(compiler.context(), *field_of(query));
   if (field == nullptr) return match_none_weight();
   v1::Query plain = query;

@@ -116,13 +116,12 @@ class TermSelector {
       float score;
     };
     std::vector<Selected> selected;
-    for (size_t checked = 0; const auto& [term, frequency] : terms) {
-      if (++checked % 1024 == 0) compiler_.context().deadline->expired();  // fails if the request was cancelled
+    for (const auto& [term, frequency] : terms) {
       if (frequency < query_.min_term_freq() || is_noise(term) || excluded_.contains({origin, term})) continue;
       const FieldDef* best = nullptr;
       uint64_t doc_freq = 0;
       for (const FieldDef* field : fields) {
-        uint64_t here = doc_freq_of(*field, term);
+        uint64_t here = term_statistics(compiler_.snapshot(), field->name, term).doc_freq;
         if (here > doc_freq) {
           best = field;
           doc_freq = here;
@@ -164,16 +163,6 @@ class TermSelector {
     }
     return length < query_.min_word_length() || (query_.max_word_length() > 0 && length > query_.max_word_length()) ||
            stop_words_.contains(term);
-  }
-
-  uint64_t doc_freq_of(const FieldDef& field, const std::string& term) const {
-    uint64_t sum = 0;
-    for (size_t i = 0; i < compiler_.snapshot().segment_count(); ++i) {
-      const InvertedField* inverted = compiler_.snapshot().segment(i).inverted(field.name);
-      if (inverted == nullptr) continue;
-      if (auto found = inverted->find(term)) sum += found->doc_freq;
-    }
-    return sum;
   }
 
   Compiler& compiler_;

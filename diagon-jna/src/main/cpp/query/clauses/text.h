@@ -97,7 +97,8 @@ auto leniently(bool lenient, F&& make) -> decltype(make()) {
   } catch (const Error& error) {
     if (!lenient || error.code() == ErrorCode::kCircuitBreaking || error.code() == ErrorCode::kTaskCancelled ||
         error.code() == ErrorCode::kTooManyClauses || error.code() == ErrorCode::kCorruptIndex ||
-        error.code() == ErrorCode::kScriptHostRequired)
+        error.code() == ErrorCode::kScriptHostRequired || error.code() == ErrorCode::kScript ||
+        error.code() == ErrorCode::kIo)
       throw;
     return match_none_weight();
   }

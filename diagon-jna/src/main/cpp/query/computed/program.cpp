@@ -93,6 +93,8 @@ void Program::add(const v1::Step& spec) {
 // Resolves the name. An unmapped or hidden field gets the empty name, which no column has.
 StepBounds Program::open_field(v1::Step& spec) const {
   const FieldDef* field = context_.schema().find(spec.field());
+  // Another search may load its fielddata meanwhile, which the bounds and the ordinals would lack.
+  if (field != nullptr && !field->has_column()) fail_unsupported("the field has no doc values [" + spec.field() + "]");
   spec.set_field(field == nullptr ? "" : field->name);
   const auto kind = std::array{Column::Kind::kLong, Column::Kind::kDouble, Column::Kind::kOrdinal}[spec.type()];
   StepBounds all{INT64_MAX, INT64_MIN, false};

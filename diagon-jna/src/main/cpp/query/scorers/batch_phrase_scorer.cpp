@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <bit>
 
+#include "base/cancellation.h"
 #include "postings/kernels.h"
 #include "postings/postings.h"
 #include "query/scorers/batch.h"
@@ -289,6 +290,7 @@ uint32_t BatchPhraseScorer::count_many_positions(size_t terms, uint32_t i) {
   uint32_t found = terms_[0]->read(i, many_);
   for (size_t t = 1; t < terms && found != 0; ++t) {
     uint32_t count = terms_[t]->read(i, other_many_);
+    CancellationScope::spend(count);
     std::fill_n(other_many_.data() + count, kKernelPadding, kNoPosition);
     if (slop_ == 0)
       found = kernels().intersect_positions(many_.data(), found, other_many_.data());

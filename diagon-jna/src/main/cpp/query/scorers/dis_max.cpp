@@ -5,6 +5,7 @@
 #include <bit>
 #include <cmath>
 
+#include "base/cancellation.h"
 #include "query/scorers/batch.h"
 #include "query/scorers/clause_plan.h"
 #include "query/scorers/window_scorer.h"
@@ -163,6 +164,7 @@ uint32_t DisMaxScorer::next_batch_by_window(uint32_t& from, uint32_t limit, uint
   for (auto& clause : clauses()) {
     clause->set_min_competitive_score(tie_breaker_ == 0 ? min_competitive_score_ : -1);
     for (uint32_t at = begin; at < end;) {
+      CancellationScope::spend(end - at);
       for (uint32_t i = 0, count = clause->next_batch(at, end, docs, scores); i < count; ++i) {
         const uint32_t place = docs[i] - begin;
         if ((words[place / 64] >> (place % 64) & 1) == 0) best[place] = sum[place] = 0;

@@ -1,6 +1,5 @@
 #include "query/script/script_call.h"
 #include <bit>
-#include <numeric>
 #include "columns/column.h"
 #include "query/nested_objects.h"
 #include "query/scorers/term_scorer.h"
@@ -138,13 +137,17 @@ void ScriptCall::read_vectors(const FieldDef& field, std::span<const uint32_t> d
 }
 
 void ScriptCall::read_column(const Column* column, std::span<const uint32_t> docs, Values& out) {
-  if (column == nullptr || !column->is_dense()) {
-    out.offsets.resize(docs.size() + 1);
-    each_value(
-        column, docs, [&](size_t i, int64_t) { ++out.offsets[i + 1]; }, [](size_t) {});
-    std::partial_sum(out.offsets.begin(), out.offsets.end(), out.offsets.begin());
-  }
+  if (column == nullptr || !column->is_dense()) out.offsets.resize(docs.size() + 1);
   if (column == nullptr) return;
+  if (!column->is_dense()) {
+    ColumnCursor cursor(*column);
+    uint64_t sum = 0;  // a block may have one document thousands of times
+    for (size_t i = 0; i < docs.size(); ++i) {
+      const auto [begin, end] = cursor.indexes_of(docs[i]);
+      if ((sum += end - begin) > INT32_MAX) throw std::bad_alloc();
+      out.offsets[i + 1] = static_cast<uint32_t>(sum);
+    }
+  }
   size_t total = out.offsets.empty() ? docs.size() : out.offsets.back();
   context_.memory->reserve(total * 2 * sizeof(int64_t), "script");
   reserved_ += total * 2 * sizeof(int64_t);

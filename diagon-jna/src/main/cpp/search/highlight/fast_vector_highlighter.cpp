@@ -55,6 +55,7 @@ void add_phrases(std::string_view text, const Utf16Offsets& lengths, uint32_t of
     Phrase phrase{{}, numbered == source.terms.numbers.end() ? 0 : numbered->second};
     uint32_t last = positions[i];
     bool matches = place->anywhere || !place->expansions.empty();
+    CancellationScope::spend(place->spans.size());
     // Of the phrases that begin at this token, the longest decides the end and the tag.
     for (const PositionSpan& span : place->spans) {
       if (span.first != positions[i]) continue;

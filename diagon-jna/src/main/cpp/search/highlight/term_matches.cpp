@@ -2,18 +2,18 @@
 
 #include <algorithm>
 #include <functional>
-#include <unordered_map>
 #include <utility>
 
 #include "analysis/ascii_scan.h"
 #include "base/cancellation.h"
+#include "base/hash_map.h"
 #include "base/utf8.h"
 
 namespace diagon {
 namespace {
 
 // The ascending positions of each term that occurs in a phrase.
-using Positions = std::unordered_map<std::string, std::vector<uint32_t>>;
+using Positions = HashMap<std::string, std::vector<uint32_t>>;
 
 std::vector<uint32_t> positions_of(const Positions& positions, const std::vector<std::string>& alternatives) {
   std::vector<uint32_t> found;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/event_loop.h"
 #include "mapping/schema.h"
 #include "query/context.h"
 #include "search/security/restricted_field.h"
@@ -29,7 +30,7 @@ RestrictedSegment::RestrictedSegment(const SegmentReader& all, BitSet visible, c
   }
   visible_count_ = visible_.count();
   live_count_ = live_.count();
-  memory_.set(2 * live_.word_count() * sizeof(uint64_t));
+  memory_.set(sizeof(RestrictedSegment) + 2 * live_.word_count() * sizeof(uint64_t));
 }
 
 bool RestrictedSegment::is_hidden(std::string_view field) const {
@@ -43,7 +44,7 @@ const InvertedField* RestrictedSegment::inverted(std::string_view field) const {
   TermFilter accepts;
   if (rules_ != nullptr && has_field_names(field)) accepts = [this](std::string_view name) { return !is_hidden(name); };
   if (visible_count_ == max_doc() && !accepts) return all;
-  std::lock_guard lock(mutex_);
+  const auto lock = EventLoop::lock_or_leave(mutex_);
   auto found = inverted_.find(field);
   if (found == inverted_.end()) found = inverted_.emplace(field, restrict_field(*all, visible_, accepts)).first;
   return found->second.get();
@@ -55,7 +56,7 @@ const Column* RestrictedSegment::column(std::string_view field) const {
   if (!is_masked(field) || field == "_id") return all;  // every hit shows its id, also with a pattern such as *_id
   const FieldDef* definition = schema_.find(field);
   if (definition == nullptr || !definition->is_keyword()) return nullptr;
-  std::lock_guard lock(mutex_);
+  const auto lock = EventLoop::lock_or_leave(mutex_);
   auto found = masked_.find(field);
   if (found == masked_.end()) found = masked_.emplace(field, mask(*all)).first;
   return found->second.column.get();

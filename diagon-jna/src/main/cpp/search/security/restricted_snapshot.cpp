@@ -29,7 +29,8 @@ class RestrictedSnapshot final : public Snapshot {
     }
     MemoryBudget memory;
     const Deadline never;  // a must_not clause that stops early would show too much
-    const QueryContext context{all, restriction.now_millis(), nullptr, 0, &memory, &never};
+    QueryContext context{all, restriction.now_millis(), nullptr, 0, &memory, &never};
+    context.is_dls_rule = true;
     auto weight = restriction.has_documents() ? compile(restriction.documents(), context, false) : nullptr;
     for (size_t i = 0; i < all.segment_count(); ++i) {
       BitSet visible = weight ? matching_docs(*weight, all.segment(i), i) : BitSet(all.segment(i).max_doc(), true);

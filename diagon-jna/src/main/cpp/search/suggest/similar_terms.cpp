@@ -7,6 +7,7 @@
 #include <tuple>
 
 #include "base/error.h"
+#include "base/hash_map.h"
 #include "base/utf8.h"
 #include "mapping/schema.h"
 #include "query/automata/fuzzy_pattern.h"
@@ -119,11 +120,10 @@ std::vector<SimilarTerm> similar_terms(const QueryContext& context, const FieldD
   std::vector<SimilarTerm> terms = best.find(1);
   // A search with two edits visits more of the dictionary. So it runs only if one edit finds too few terms.
   if (options.max_edits() > 1 && terms.size() < inspected) {
-    const size_t nearer = terms.size();
+    HashSet<std::string> nearer;
+    for (const SimilarTerm& known : terms) nearer.insert(known.text);
     for (SimilarTerm& found : best.find(2)) {
-      auto end = terms.begin() + static_cast<std::ptrdiff_t>(nearer);
-      if (std::none_of(terms.begin(), end, [&](const SimilarTerm& known) { return known.text == found.text; }))
-        terms.push_back(std::move(found));
+      if (!nearer.contains(found.text)) terms.push_back(std::move(found));
     }
   }
   std::sort(terms.begin(), terms.end(), [&](const SimilarTerm& a, const SimilarTerm& b) {

@@ -10,6 +10,7 @@ import io.diagon.protocol.write.GetRequest;
 import io.diagon.protocol.write.GetResponse;
 import io.diagon.protocol.write.WriteBatch;
 import io.diagon.protocol.write.WriteBatchResult;
+import io.diagon.protocol.write.WriteOrigin;
 import java.nio.file.Path;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -37,7 +38,16 @@ public interface ShardEngine extends AutoCloseable {
         return PreparedBatch.NONE;
     }
 
-    /** Applies the operations in order. A batch stops at an unmapped field; see {@link WriteBatchResult}. */
+    /** Fails with {@code CIRCUIT_BREAKING} like a write, if the index or its owner has no memory left. */
+    default void requireMemory() {
+        prepare(WriteBatch.newBuilder()
+                        .setOrigin(WriteOrigin.PRIMARY)
+                        .setNowMillis(System.currentTimeMillis())
+                        .build())
+                .close();
+    }
+
+    /** Applies the operations in order. A batch may stop early; see {@link WriteBatchResult}. */
     WriteBatchResult write(WriteBatch batch);
 
     /** Reads documents by id. A request in real time sees writes that are not searchable yet. */

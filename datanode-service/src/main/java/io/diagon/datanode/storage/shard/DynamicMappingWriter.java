@@ -14,16 +14,16 @@ import io.diagon.protocol.write.WriteOperation;
 import io.diagon.protocol.write.WriteOrigin;
 import io.diagon.protocol.write.WriteResult;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes batches to an engine, and adds new fields to the mapping. The engine stops at every document with new fields
- * until the mapping has them. It may also ask for the fields of the next documents.
+ * until the mapping has them. It may also ask for the fields of the next documents. It also stops if its results
+ * are large, or its memory is short.
  */
 public final class DynamicMappingWriter {
     /** The result of the first document of each new mapping has that whole mapping, for the log. */
@@ -56,7 +56,7 @@ public final class DynamicMappingWriter {
         boolean refused = false;
         boolean oneByOne = false;
         int stopped = -1;
-        Set<String> proposed = new HashSet<>();
+        IndexMapping proposed = null;
         long definitionBytes = 0;
         while (results.size() < count
                 && (definitionBytes < MAX_DEFINITION_BYTES || batch.getOrigin() != WriteOrigin.PRIMARY)) {
@@ -80,10 +80,11 @@ public final class DynamicMappingWriter {
             if (part.hasMappingUpdate()) {
                 if (results.size() != stopped) {
                     stopped = results.size();
-                    proposed.clear();
+                    proposed = null;
                 }
                 try {
                     applyMapping.accept(propose(shard, part.getMappingUpdate(), proposed));
+                    proposed = part.getMappingUpdate();
                 } catch (SearchException e) {
                     if (e.code().retryable()) {
                         failRest(results, count, e.toFailure());
@@ -92,12 +93,12 @@ public final class DynamicMappingWriter {
                     refused = batch.getOrigin() == WriteOrigin.HISTORY;
                     if (!refused && end > stopped + 1) {
                         oneByOne = true; // the rejected field may be that of a later document
-                        proposed.clear();
+                        proposed = null;
                     } else if (!refused) {
                         results.add(failed(e.toFailure()));
                     }
                 }
-            } else if (part.getResultsCount() < rest.getOperationsCount()) {
+            } else if (part.getResultsCount() == 0) {
                 throw new SearchException(
                         ErrorCode.INTERNAL,
                         "engine stopped without a reason, operations [" + count + "], results [" + results.size()
@@ -156,29 +157,24 @@ public final class DynamicMappingWriter {
     }
 
     /**
-     * Returns the extended mapping. Fails if the engine still lacks a field that was already proposed for the same
-     * document: asking again would never end.
+     * Returns the extended mapping. Fails if the engine repeats its proposal: asking again would never end.
      *
-     * @param proposed full names of the fields that were proposed for this document; kept for the next call
+     * @param proposed the last proposal for this document
      */
-    private IndexMapping propose(ShardId shard, IndexMapping needed, Set<String> proposed) {
+    private IndexMapping propose(ShardId shard, IndexMapping needed, @Nullable IndexMapping proposed) {
         if (needed.getSerializedSize() == 0) { // the engine's caller has not parsed it
             throw SearchException.invalid("the new fields of the document are too many or too large");
         }
-        addNames(needed.getPropertiesList(), "", proposed);
+        if (needed.equals(proposed)) {
+            throw new SearchException(
+                    ErrorCode.MAPPER_PARSING,
+                    "Could not dynamically add mapping for field [" + firstPath(needed.getProperties(0)) + "].");
+        }
         return mappings.apply(shard, needed);
     }
 
-    private static void addNames(List<FieldMapping> fields, String prefix, Set<String> names) {
-        for (FieldMapping field : fields) {
-            String name = prefix + field.getName();
-            if (field.getPropertiesCount() > 0) {
-                addNames(field.getPropertiesList(), name + ".", names);
-            } else if (!names.add(name)) {
-                throw new SearchException(
-                        ErrorCode.MAPPER_PARSING, "Could not dynamically add mapping for field [" + name + "].");
-            }
-        }
+    private static String firstPath(FieldMapping field) {
+        return field.getName() + (field.getPropertiesCount() == 0 ? "" : "." + firstPath(field.getProperties(0)));
     }
 
     private static void failRest(List<WriteResult> results, int count, Failure failure) {

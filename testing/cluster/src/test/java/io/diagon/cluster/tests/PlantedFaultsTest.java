@@ -12,6 +12,7 @@ import io.diagon.testing.RestClient.Response;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.math.BigInteger;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
@@ -210,6 +212,40 @@ class PlantedFaultsTest {
         }
     }
 
+    /** A block of the script has one document 4,096 times, and so more than 2^32 values. */
+    @Test
+    void inTheValuesOfABlock() {
+        String keys = "{\"k\": " + IntStream.range(0, 4096).boxed().toList();
+        sender.put("/" + name, "{\"settings\": {\"refresh_interval\": -1}}");
+        sender.put("/" + name + "/_doc/1", keys + ", \"v\": [0, 1]}");
+        sender.put("/" + name + "/_doc/2?refresh=true", keys + ", \"v\": [" + "1,".repeat(1 << 20) + "1]}");
+
+        assertThat(sender.send("POST", "/" + name + "/_search?size=0", """
+    {"aggs": {"k": {"terms": {"field": "k", "size": 5000},
+     "aggs": {"v": {"sum": {"script": "doc['v'].value"}}}}}}""").status())
+                .isEqualTo(429);
+    }
+
+    /** Updates have the new mapping, and the other writes the old one. The log gets a definition at each change. */
+    @Test
+    void inTheDefinitionsOfABulk() {
+        sender.put(
+                "/" + name + "/_doc/0",
+                IntStream.range(0, 800)
+                        .mapToObj(field -> '"' + new BigInteger(5000, new Random(field)).toString(36) + "\": 1")
+                        .collect(Collectors.joining(",", "{", "}")));
+
+        sender.bulk(
+                "/" + name + "/_bulk",
+                IntStream.range(1, 300).mapToObj("""
+    {"update": {"_id": "%d"}}
+    {"doc": {"n": 1}, "doc_as_upsert": true}
+    {"index": {}}
+    {}
+    """::formatted).collect(Collectors.joining()));
+        sender.ok("DELETE", "/" + name, "");
+    }
+
     /** The sandbox sees none of these. */
     @ParameterizedTest
     @ValueSource(
@@ -267,6 +303,33 @@ class PlantedFaultsTest {
         assertRefused(
                 fault,
                 text -> sender.send("PUT", "/" + name + "/_doc/1?pipeline=" + name, "{\"text\": \"" + text + "\"}"));
+    }
+
+    /** The sender returns to the shared worker after ten minutes. */
+    @Test
+    void aSenderEndsWorkersForTenMinutes() {
+        long end = System.nanoTime() + Duration.ofSeconds(630).toNanos();
+        CompletableFuture<Void> attack = CompletableFuture.runAsync(
+                () -> {
+                    for (int n = 0; System.nanoTime() - end < 0; n++) {
+                        sql("SELECT json_valid('" + PlantedFaults.marker(faults().get(n % faults().size())) + "')");
+                        LockSupport.parkNanos(100_000_000);
+                    }
+                },
+                Thread::startVirtualThread);
+        int sent = 0;
+        int failed = 0;
+        for (; !attack.isDone(); sent++) {
+            String query = "{\"query\": \"SELECT count(*) FROM other\"}";
+            failed += other.send("POST", "/_plugins/_sql", query).status() == 200 ? 0 : 1;
+            LockSupport.parkNanos(200_000_000);
+        }
+        attack.join();
+        System.out.printf(
+                "%d of %d queries failed; %.0f workers ended%n",
+                failed, sent, cluster.http("coordinator-0").metric("diagon_workers_failures_total"));
+
+        assertThat(failed).isLessThanOrEqualTo(sent / 100);
     }
 
     private Response sql(String query) {
