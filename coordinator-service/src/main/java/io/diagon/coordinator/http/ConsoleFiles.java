@@ -24,6 +24,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.zip.GZIPOutputStream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.core.io.UrlResource;
 
 /**
  * Serves the page of the console and its files from the class path. They contain no data of the cluster, so they need
@@ -134,10 +136,21 @@ final class ConsoleFiles {
     private File file(String name, String extension) {
         String type = TYPES.get(extension);
         String library = name.startsWith("lib/") ? libraries.getProperty(name.substring("lib/".length())) : null;
-        if (type == null) {
+        if (type == null || (library == null && !exists(name))) {
             throw missing(name);
         }
         return File.of(type, read(library == null ? "console/" + name : "META-INF/resources/" + library));
+    }
+
+    /** Does not pass the name to the class loader, which remembers each missing one. */
+    private static boolean exists(String name) {
+        try {
+            return new UrlResource(new ClassPathResource("console/index.html").getURL())
+                    .createRelative(name)
+                    .exists();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static @Nullable InputStream open(String resource) {

@@ -223,13 +223,14 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
             context().channel().config().setAutoRead(true); // Spring Boot's server turns it off for its own requests
         }
         boolean isOfUser = login.refusal() == null && !login.isGuest();
+        boolean isOfGuest = login.isGuest() || (!isOfUser && ConsoleFiles.serves(request));
         hasLoggedIn |= isOfUser;
         user = isOfUser ? login.user() : FairShare.NO_USER;
         int wireBytes = RequestHeads.wireBytes(request);
         headHeap = wireBytes + (long) HEADER_BYTES * request.headers().size();
 
         isRefused = !hasLoggedIn;
-        Incoming started = new Incoming(request, login, connections.openBody(login), lastRead);
+        Incoming started = new Incoming(request, login, connections.openBody(login, isOfGuest), lastRead);
 
         isCounted = isOfUser && connections.tryOccupy(started.body().memory());
         incoming = started;
@@ -241,12 +242,14 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
             if (request.decoderResult().isFailure()) {
                 throw invalid("the request line is not valid");
             }
+            long heap = 2 * headHeap + (long) URL_CHAR_BYTES * request.uri().length();
             if (isOfUser) {
-                long heap = 2 * headHeap + (long) URL_CHAR_BYTES * request.uri().length();
                 if (heap > UNPAID_BYTES) {
                     started.body().memory().add(heap, "<http_request>");
                 }
                 headBytes().admit(wireBytes);
+            } else if (isOfGuest) {
+                started.body().reserve(UNPAID_BYTES + heap); // these may outlive their connection
             }
 
             started.body().checkLength(HttpUtil.getContentLength(request, -1L));

@@ -147,8 +147,8 @@ final class HttpConnections implements SmartLifecycle {
         return heads;
     }
 
-    RequestBodies.Body openBody(RestSecurity.Login login) {
-        return (login.isGuest() ? guestBodies : bodies).open(login.user());
+    RequestBodies.Body openBody(RestSecurity.Login login, boolean isOfGuest) {
+        return (isOfGuest ? guestBodies : bodies).open(login.user());
     }
 
     /** Counts the connection for its user until the request ends. An idle one needs no share: it may be closed. */

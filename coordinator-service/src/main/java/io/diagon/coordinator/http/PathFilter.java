@@ -1,6 +1,7 @@
 package io.diagon.coordinator.http;
 
 import io.diagon.index.Wildcards;
+import io.diagon.memory.RequestScope;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
@@ -26,6 +27,9 @@ final class PathFilter extends TokenFilter {
 
     /** Of one such result, without its name and its states. */
     private static final int KNOWN_BYTES = 256;
+
+    /** A request also pays for the members that the filter drops. */
+    private static final long STEPS_OF_MEMBER = 8;
 
     private final Patterns patterns;
     /**
@@ -111,7 +115,14 @@ final class PathFilter extends TokenFilter {
     }
 
     private static JsonGenerator delegate(JsonGenerator json, TokenFilter filter) {
-        return new FilteringGeneratorDelegate(json, filter, Inclusion.INCLUDE_ALL_AND_PATH, true);
+        RequestScope scope = RequestScope.current();
+        return new FilteringGeneratorDelegate(json, filter, Inclusion.INCLUDE_ALL_AND_PATH, true) {
+            @Override
+            public JsonGenerator writeName(String name) {
+                scope.spend(STEPS_OF_MEMBER + 2L * name.length());
+                return super.writeName(name);
+            }
+        };
     }
 
     private static PathFilter start(List<String> expressions, boolean keep) {

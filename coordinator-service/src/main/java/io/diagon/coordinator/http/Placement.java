@@ -32,6 +32,9 @@ enum Placement {
     /** The items of a request repeat the values of its URL. So a longer one starts in the worker. */
     static final int MAX_URL_LENGTH = 2 << 10;
 
+    /** Of a request that cannot move. OpenSearch has this default for all requests. */
+    static final int MAX_FIXED_URL_LENGTH = 4 << 10;
+
     /** The front writes no longer response to a request that can move. */
     static final int MAX_RESPONSE_BYTES = 4 << 20;
 

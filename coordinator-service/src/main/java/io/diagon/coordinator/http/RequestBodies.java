@@ -147,7 +147,7 @@ final class RequestBodies {
             bytes = Arrays.copyOf(bytes, (int) capacity);
         }
 
-        private void reserve(long more) {
+        void reserve(long more) {
             if (!inFlight.tryAcquire(memory.user(), more)) {
                 throw new SearchException(
                         ErrorCode.REJECTED_EXECUTION,

@@ -1,7 +1,8 @@
 package io.diagon.coordinator.http;
 
-import com.google.common.collect.Maps;
+import io.diagon.memory.RequestScope;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -69,7 +70,7 @@ final class ResponseWriter {
         String paths = response.body() instanceof RestResponse.ErrorBody
                 ? ""
                 : parameters.getOrDefault(GlobalParameters.FILTER_PATH.name(), "");
-        try (JsonGenerator generator = format.generator(context, out)) {
+        try (JsonGenerator generator = format.generator(context, paid(out))) {
             JsonGenerator target = paths.isEmpty() ? generator : PathFilter.filter(generator, Parameter.split(paths));
             boolean human = isOn(GlobalParameters.HUMAN, parameters);
             response.body().write(human ? new HumanReadableValues(target) : target);
@@ -80,7 +81,21 @@ final class ResponseWriter {
         }
     }
 
-    /** Whether the response has more bytes without its {@code filter_path}. Writes no more than these, to nowhere. */
+    /** A value may take long to format. So the request measures its time at each buffer of the generator. */
+    private static OutputStream paid(OutputStream out) {
+        RequestScope scope = RequestScope.current();
+        return !scope.isInFront()
+                ? out
+                : new FilterOutputStream(out) {
+                    @Override
+                    public void write(byte[] bytes, int offset, int length) throws IOException {
+                        scope.spend(length / 2);
+                        this.out.write(bytes, offset, length);
+                    }
+                };
+    }
+
+    /** Whether the response has more bytes. Writes no more than these, to nowhere. */
     static boolean exceeds(RestResponse.JsonResponse response, Map<String, String> parameters, long limit) {
         long[] written = {0};
         OutputStream counter = new OutputStream() {
@@ -98,10 +113,7 @@ final class ResponseWriter {
             }
         };
         try {
-            json(
-                    response,
-                    Maps.filterKeys(parameters, name -> !name.equals(GlobalParameters.FILTER_PATH.name())),
-                    counter);
+            json(response, parameters, counter);
         } catch (IOException | RuntimeException | StackOverflowError _) {
             // Writing the response reports any other failure.
         }

@@ -236,6 +236,10 @@ final class RestDispatcher {
                 if (body.rest() != null) {
                     throw RequestBodies.tooLong(route.placement().maxBytes());
                 }
+                if (request.uri().length() > Placement.MAX_FIXED_URL_LENGTH) {
+                    throw SearchException.invalid(
+                            "the URL has more than [" + Placement.MAX_FIXED_URL_LENGTH + "] characters");
+                }
                 if (decoder.isNeeded()) {
                     onOtherThread(() -> handleDecoded(() -> to.decode(forwarded), route, target));
                 }
@@ -462,15 +466,15 @@ final class RestDispatcher {
         }
 
         private void respond(RestResponse response) {
-            respond(response, query.containsKey(GlobalParameters.FILTER_PATH.name()));
+            respond(response, false);
         }
 
-        /** @param mayBeLong whether the response has exceeded one chunk, or a filter hides its length */
-        private void respond(RestResponse response, boolean mayBeLong) {
+        /** @param isLong whether the response has exceeded one chunk */
+        private void respond(RestResponse response, boolean isLong) {
             if (move != null
                     && scope instanceof FrontScope front
                     && (front.hasMoved()
-                            || (mayBeLong && isTooLong(response))
+                            || (isLong && isTooLong(response))
                             || (!mayMoveForResponse && front.moves()))) {
                 moveToWorker(front);
                 return;

@@ -147,9 +147,10 @@ public final class WorkerRequests {
                 .setTask(task.number())
                 .setAction(task.action())
                 .setOnlyDecodes(onlyDecodes);
-        for (String name : request.head.headers().names()) {
-            if (!CREDENTIALS.contains(LowerCase.of(name))) {
-                head.putHeaders(name, request.head.headers().get(name));
+        for (var header : request.head.headers()) {
+            String name = LowerCase.of(header.getKey());
+            if (!CREDENTIALS.contains(name) && !head.containsHeaders(name)) {
+                head.putHeaders(name, header.getValue());
             }
         }
         socket.sendLater(head.build().toByteString());

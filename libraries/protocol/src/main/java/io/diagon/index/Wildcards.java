@@ -22,6 +22,11 @@ public final class Wildcards {
      * {@linkplain RequestScope#spend spends} these steps.
      */
     public static boolean matches(String pattern, String text) {
+        return matches(pattern, text, false);
+    }
+
+    /** @param hasQuestionMarks whether {@code ?} stands for one character */
+    public static boolean matches(String pattern, String text, boolean hasQuestionMarks) {
         int p = 0;
         int t = 0;
         int star = -1;
@@ -38,6 +43,9 @@ public final class Wildcards {
             } else if (p < pattern.length() && pattern.charAt(p) == text.charAt(t)) {
                 p++;
                 t++;
+            } else if (hasQuestionMarks && p < pattern.length() && pattern.charAt(p) == '?') {
+                p++;
+                t = text.offsetByCodePoints(t, 1);
             } else if (star >= 0) {
                 p = star + 1;
                 t = ++retry;

@@ -204,4 +204,21 @@ class WorkerRequestsTest extends SecureClusterTest {
         assertThat(nobody.status("PUT", API + "account", bulk(1))).isEqualTo(413);
         assertThat(nobody.status("GET", API + "account", "")).isEqualTo(200);
     }
+
+    @Test
+    void aRouteOfTheFrontTakesNoLongFilter() {
+        assertThat(ADMIN.status("GET", "/_cluster/health?filter_path=" + "**.".repeat(2000), ""))
+                .isEqualTo(400);
+    }
+
+    @Test
+    void aShortTimeoutOpensNoCircuitBreaker() {
+        ADMIN.ok("PUT", "/closing", "");
+        for (int i = 0; i < 100; i++) {
+            ADMIN.ok("POST", "/closing/_close?timeout=0ms", "");
+        }
+
+        ADMIN.ok("GET", "/pages/_search", "");
+        ADMIN.ok("DELETE", "/closing", "");
+    }
 }

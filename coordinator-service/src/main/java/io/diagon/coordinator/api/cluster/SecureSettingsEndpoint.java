@@ -66,7 +66,7 @@ final class SecureSettingsEndpoint implements RestEndpoint {
         List<Node> dataNodes = nodes.stream()
                 .filter(node -> node.getRolesList().contains(NodeRole.DATA))
                 .toList();
-        Map<Node, NodeClient.Outcome<ReloadCredentialsResponse>> outcomes = client.askAll(
+        Map<Node, NodeClient.Outcome<ReloadCredentialsResponse>> outcomes = client.callAll(
                 Maps.toMap(dataNodes, _ -> ReloadCredentialsRequest.getDefaultInstance()),
                 RepositoryServiceGrpc.getReloadCredentialsMethod(),
                 TimeoutParameters.nodes(request));

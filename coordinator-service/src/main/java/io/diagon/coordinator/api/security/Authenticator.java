@@ -34,7 +34,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -82,12 +81,15 @@ public final class Authenticator implements AutoCloseable {
         }
     }
 
+    /** A longer token takes several places in the queue of checks. */
+    private static final int TOKEN_LENGTH_PER_PLACE = 4 << 10;
+
     private record Login(Identity user, long expiresMillis) {}
 
     private final Supplier<SecuritySnapshot> resources;
     private final Passwords passwords;
     private final LongSupplier clock;
-    private final ExecutorService tokenThread = Passwords.threads("token-checks", 1, 1024);
+    private final LoginQueue tokenThread = new LoginQueue("token-checks", 1, 1024);
     private final LoginQueue directories = new LoginQueue("ldap", 8);
 
     /** Used only by the token thread. */
@@ -370,8 +372,12 @@ public final class Authenticator implements AutoCloseable {
         return cached(
                 current,
                 "jwt " + Passwords.sha256(token),
-                () -> CompletableFuture.completedFuture(token)
-                        .thenComposeAsync(each -> verify(each, current, address), tokenThread));
+                () -> tokenThread
+                        .submit(
+                                address,
+                                1 + token.length() / TOKEN_LENGTH_PER_PLACE,
+                                () -> verify(token, current, address))
+                        .thenCompose(login -> login));
     }
 
     private CompletableFuture<Login> verify(String token, Logins current, String address) {
@@ -449,7 +455,7 @@ public final class Authenticator implements AutoCloseable {
 
     @Override
     public void close() {
-        tokenThread.shutdownNow();
+        tokenThread.close();
         directories.close();
     }
 }

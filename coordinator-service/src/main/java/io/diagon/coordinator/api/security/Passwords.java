@@ -9,6 +9,7 @@ import io.diagon.coordinator.core.access.resources.SecurityStore;
 import io.diagon.coordinator.core.cluster.NodeCall;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.FairShare;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.HexFormat;
@@ -25,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.security.crypto.bcrypt.BCrypt;
 
@@ -61,6 +63,9 @@ public final class Passwords implements AutoCloseable {
     /** The long passwords that were right, by address and key. */
     private final Cache<String, Boolean> withoutTurn =
             Caffeine.newBuilder().maximumSize(CACHED).executor(Runnable::run).build();
+
+    /** The logins that wait for a turn or a check, by address. Each keeps its connection, even a closed one. */
+    private final FairShare waiting = new FairShare(() -> 2048);
 
     private final LongSupplier nanoClock;
     private final Cache<String, Guesses> guesses;
@@ -124,8 +129,11 @@ public final class Passwords implements AutoCloseable {
         }
         // A guess counts before it is checked. Otherwise a client could try the cache without waiting for bcrypt.
         Guesses tried = guessesOf(client);
-        return awaitTurn(tried, key)
-                .thenCompose(_ -> results.get(key, _ -> start(address, password, hash, tried.count() <= FIRST_ATTEMPTS))
+        return inTurn(
+                address,
+                tried,
+                key,
+                () -> results.get(key, _ -> start(address, password, hash, tried.count() <= FIRST_ATTEMPTS))
                         .whenComplete((isRight, rejected) -> {
                             if (rejected != null) {
                                 results.invalidate(key);
@@ -151,6 +159,14 @@ public final class Passwords implements AutoCloseable {
         return guesses.get(client, _ -> new Guesses(nanoClock.getAsLong()));
     }
 
+    private <T> CompletableFuture<T> inTurn(
+            String address, Guesses tried, String key, Supplier<CompletableFuture<T>> check) {
+        if (!waiting.tryAcquire(address, 1)) {
+            return CompletableFuture.failedFuture(tooMany());
+        }
+        return awaitTurn(tried, key).thenCompose(_ -> check.get()).whenComplete((_, _) -> waiting.release(address, 1));
+    }
+
     private CompletableFuture<Boolean> awaitTurn(Guesses tried, String key) {
         OptionalLong delay = tried.reserve(key, nanoClock.getAsLong());
         if (delay.isEmpty()) {
@@ -171,7 +187,7 @@ public final class Passwords implements AutoCloseable {
             String address, String user, String password, Function<String, CompletableFuture<T>> check) {
         Guesses tried = guessesOf(clientKey("directory:" + address, LdapLogins.fold(user)));
         String key = sha256(salt + user + ':' + password);
-        return awaitTurn(tried, key).thenCompose(_ -> check.apply(key)).whenComplete((_, failure) -> {
+        return inTurn(address, tried, key, () -> check.apply(key)).whenComplete((_, failure) -> {
             if (failure == null || NodeCall.failure(failure).code() == ErrorCode.LOGIN_UNAVAILABLE) {
                 tried.refund(key);
             }

@@ -259,12 +259,13 @@ public final class StatsCollector {
     private Collected collect(Map<Node, NodeStatsRequest> requests, Duration timeout) {
         Map<Node, NodeStats> nodes = new LinkedHashMap<>();
         Map<String, SearchException> failures = new TreeMap<>();
-        client.askAll(requests, ShardAdminServiceGrpc.getStatsMethod(), timeout).forEach((node, outcome) -> {
-            switch (outcome) {
-                case NodeClient.Answered<NodeStats> answered -> nodes.put(node, answered.response());
-                case NodeClient.Failed<NodeStats> failed -> failures.put(node.getName(), failed.failure());
-            }
-        });
+        client.callAll(requests, ShardAdminServiceGrpc.getStatsMethod(), timeout)
+                .forEach((node, outcome) -> {
+                    switch (outcome) {
+                        case NodeClient.Answered<NodeStats> answered -> nodes.put(node, answered.response());
+                        case NodeClient.Failed<NodeStats> failed -> failures.put(node.getName(), failed.failure());
+                    }
+                });
         return new Collected(nodes, failures);
     }
 

@@ -27,6 +27,9 @@ import java.util.stream.Stream;
 
 /** Sends commands to the leading master. Returns when this coordinator has received the resulting cluster state. */
 public final class MasterClient implements AutoCloseable {
+    /** A snapshot may have any number of indices. A larger restore pays this much, so it goes to the master alone. */
+    private static final long RESTORE_BYTES = 20 << 20;
+
     /** How long to wait for the master to push a new state before asking for it. */
     private static final Duration PUSH_TIME = Duration.ofMillis(100);
 
@@ -86,7 +89,11 @@ public final class MasterClient implements AutoCloseable {
         long end = System.nanoTime() + limit.toNanos();
         CommandResponse answer;
         try (RequestMemory memory = leader.commandMemory()) {
-            if (!command.hasRestore()) { // its indices come from a repository, and there may be any number of them
+            if (command.hasRestore()) {
+                memory.add(
+                        Math.min(Integer.toUnsignedLong(command.getSerializedSize()), RESTORE_BYTES),
+                        "<cluster_command>");
+            } else {
                 MessageHeap.charge(command, memory, "<cluster_command>");
             }
             RequestScope.current().beforeChange();

@@ -1,11 +1,14 @@
 package io.diagon.coordinator.core.cluster;
 
 import com.google.common.collect.Comparators;
+import com.google.common.collect.ConcurrentHashMultiset;
+import com.google.common.collect.Multiset;
 import com.google.protobuf.Message;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.FeatureGate;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.CurrentUser;
 import io.diagon.memory.LargeMessages;
 import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.Node;
@@ -33,6 +36,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
@@ -77,6 +81,11 @@ public final class NodeClient {
             LargeMessages.inResponsesOf(ShardSearchServiceGrpc.getFetchMethod());
     private static final MethodDescriptor<NodeGetRequest, NodeResponse> GET =
             LargeMessages.inResponsesOf(ShardWriteServiceGrpc.getGetMethod());
+
+    private static final int MAX_LATE_CALLS = 4;
+
+    /** By user and node. */
+    private final Multiset<List<String>> lateCalls = ConcurrentHashMultiset.create();
 
     private final NodeConnections connections;
     private volatile CallLimits limits;
@@ -164,33 +173,34 @@ public final class NodeClient {
 
     /**
      * Sends one write or maintenance request to each node and waits for all of them. The outcomes are in the order of
-     * the requests.
+     * the requests. The calls go on after a short wait, so a user's timeout opens no circuit breaker of a healthy node.
      */
-    public <Q, R> Map<Node, Outcome<R>> callAll(Map<Node, Q> requests, MethodDescriptor<Q, R> method, Duration limit) {
-        return startAll(
-                        requests,
-                        (node, request) -> guard(node, request).write(() -> start(node, method, request, limit)))
+    public <Q, R> Map<Node, Outcome<R>> callAll(Map<Node, Q> requests, MethodDescriptor<Q, R> method, Duration wait) {
+        Duration limit = Comparators.max(wait, limits.callTimeout());
+        return startAll(requests, (node, request) -> {
+                    Supplier<NodeCall<R>> call =
+                            () -> guard(node, request).write(() -> start(node, method, request, limit));
+                    return wait.equals(limit) ? call.get() : awaitShortly(node, call, wait);
+                })
                 .finish();
     }
 
-    /**
-     * Like {@link #callAll}, for a wait that a user has chosen. The calls go on after a short one, so it cannot open
-     * the circuit breakers of healthy nodes.
-     */
-    public <Q, R> Map<Node, Outcome<R>> askAll(Map<Node, Q> requests, MethodDescriptor<Q, R> method, Duration wait) {
-        Duration limit = Comparators.max(wait, limits.callTimeout());
-        return startAll(requests, (node, request) -> {
-                    NodeCall<R> call = guard(node, request).write(() -> start(node, method, request, limit));
-                    CompletableFuture<R> awaited = call.response().copy();
-                    ifLate(
-                            call,
-                            wait,
-                            () -> awaited.completeExceptionally(new SearchException(
-                                    ErrorCode.RECEIVE_TIMEOUT,
-                                    "node has not answered in time [" + node.getName() + "]")));
-                    return new NodeCall<>(awaited, call.cancellation());
-                })
-                .finish();
+    /** No request pays for a call after its wait. So a user with several such calls starts no further one. */
+    private <R> NodeCall<R> awaitShortly(Node node, Supplier<NodeCall<R>> start, Duration wait) {
+        SearchException timeout = new SearchException(
+                ErrorCode.RECEIVE_TIMEOUT, "node has not answered in time [" + node.getName() + "]");
+        List<String> key = List.of(CurrentUser.name(), node.getId());
+        if (lateCalls.count(key) >= MAX_LATE_CALLS) {
+            return NodeCall.failed(timeout);
+        }
+        NodeCall<R> call = start.get();
+        CompletableFuture<R> awaited = call.response().copy();
+        ifLate(call, wait, () -> {
+            lateCalls.add(key);
+            var _ = call.response().whenComplete((_, _) -> lateCalls.remove(key));
+            awaited.completeExceptionally(timeout);
+        });
+        return new NodeCall<>(awaited, call.cancellation());
     }
 
     /**

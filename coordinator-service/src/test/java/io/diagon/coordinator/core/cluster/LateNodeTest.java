@@ -72,7 +72,7 @@ class LateNodeTest {
 
     @Test
     void aUserNeedNotWaitForANode() {
-        assertTimeout(client.askAll(BULK, ShardWriteServiceGrpc.getBulkMethod(), Duration.ZERO));
+        assertTimeout(client.callAll(BULK, ShardWriteServiceGrpc.getBulkMethod(), Duration.ZERO));
     }
 
     private static void assertTimeout(Map<Node, ?> outcomes) {

@@ -2,6 +2,7 @@ package io.diagon.coordinator.core.access.resources;
 
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
+import io.diagon.memory.RequestScope;
 import java.util.Collection;
 import java.util.List;
 import java.util.function.Predicate;
@@ -46,16 +47,15 @@ public final class NamePatterns {
     }
 
     private static Predicate<String> compile(String pattern) {
-        if (!isRegex(pattern) && !pattern.contains("?")) {
-            return name -> Wildcards.matches(pattern, name);
+        if (!isRegex(pattern)) {
+            return name -> Wildcards.matches(pattern, name, true);
         }
         try {
-            Pattern regex = Pattern.compile(
-                    isRegex(pattern)
-                            ? pattern.substring(1, pattern.length() - 1)
-                            : Pattern.quote(pattern).replace("*", "\\E.*\\Q").replace("?", "\\E.\\Q"));
-            return name ->
-                    name.length() <= MAX_NAME_LENGTH && regex.matcher(name).matches();
+            Pattern regex = Pattern.compile(pattern.substring(1, pattern.length() - 1));
+            return name -> {
+                RequestScope.current().spend(name.length()); // also measures the time, as it may backtrack
+                return name.length() <= MAX_NAME_LENGTH && regex.matcher(name).matches();
+            };
         } catch (PatternSyntaxException malformed) {
             throw SearchException.invalid("regular expression is not valid [" + pattern + "]");
         }
