@@ -367,4 +367,45 @@ class DocumentAndFieldRulesTest extends SecureClusterTest {
         assertThat(partial.ok("GET", "/parts/_source/1", "")).isEmpty();
         assertThat(partial.ok("GET", "/parts/_mapping", "").toString()).doesNotContain("hint");
     }
+
+    @Test
+    void theSlowLogHasNoRestriction() {
+        ADMIN.ok("PUT", "/staff/_settings", "{\"search.slowlog.threshold.query.warn\": \"0ms\"}");
+        reader.ok("GET", "/staff/_search", "");
+        ADMIN.ok("PUT", "/staff/_settings", "{\"search.slowlog.threshold.query.warn\": null}");
+
+        assertThat(ADMIN.ok("GET", "/_console/slow_log", "").toString())
+                .contains("fetch {")
+                .doesNotContain("restriction");
+    }
+
+    @Test
+    void aStoredQueryLooksUpNothing() {
+        ADMIN.ok("PUT", "/queries", """
+            {"mappings": {"properties": {"query": {"type": "percolator"}, "tag": {"type": "keyword"}}}}""");
+
+        assertThat(ADMIN.send("PUT", "/queries/_doc/1", """
+            {"query": {"terms": {"tag": {"index": "staff", "id": "2", "path": "tag"}}}}""").body())
+                .contains("a stored query can not look up documents");
+    }
+
+    @Test
+    void aUserWithRulesDefinesNoIndex() {
+        Client creator = user("creator", """
+            {"index_permissions": [{"index_patterns": ["day-*"], "allowed_actions": ["indices_all"],
+              "dls": "{\\"term\\": {\\"team\\": \\"sales\\"}}"}]}""");
+
+        assertThat(creator.status("PUT", "/day-2", """
+            {"mappings": {"properties": {"team": {"type": "keyword", "null_value": "sales"}}}}""")).isEqualTo(403);
+        creator.ok("PUT", "/day-2", "");
+    }
+
+    @Test
+    void aRuleRunsNoDerivedField() {
+        Client user = user("derived", """
+            {"index_permissions": [{"index_patterns": ["staff"], "allowed_actions": ["read"],
+              "dls": "{\\"match\\": {\\"bonus\\": {\\"query\\": \\"x\\", \\"lenient\\": true}}}"}]}""");
+
+        assertThat(user.send("GET", "/staff/_search", "").body()).contains("can not use a derived field");
+    }
 }

@@ -219,9 +219,11 @@ final class IndexActions {
             if (target.isEmpty()) {
                 throw failed("Missing rollover_alias index setting [index=" + index.getName() + "]");
             }
-            Rollovers.Plan plan =
-                    cluster.rollovers().plan(target, "", conditions, Json.EMPTY_OBJECT, Access.UNRESTRICTED);
-            if (!plan.oldIndex().getName().equals(index.getName())) {
+            // The errors of a plan would tell about the aliases of others.
+            Rollovers.Plan plan = !index.hasBacking() && !index.containsAliases(target)
+                    ? null
+                    : cluster.rollovers().plan(target, "", conditions, Json.EMPTY_OBJECT, Access.UNRESTRICTED);
+            if (plan == null || !plan.oldIndex().getName().equals(index.getName())) {
                 throw failed("Missing alias or not the write index when rollover [index=" + index.getName() + "]");
             }
             boolean isDue = plan.meetsAll(required) && groups.stream().anyMatch(plan::meetsAll);

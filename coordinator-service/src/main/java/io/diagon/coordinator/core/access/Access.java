@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
@@ -362,5 +363,15 @@ public record Access(
     private SearchException denied(String target) {
         denials.accept((action.permission() + " " + target).strip());
         return new SearchException(ErrorCode.FORBIDDEN, "no permissions for [" + action.permission() + "] and " + user);
+    }
+
+    /** Fails if the user has document or field rules on a new index with these names. */
+    public void checkDefinition(Supplier<IndexMetadata> names) {
+        if (user.privileges().hasRules()) {
+            IndexMetadata index = names.get();
+            if (!user.privileges().rules(index).equals(IndexRules.NONE)) {
+                throw to(Action.PUT_MAPPING).denied(index.getName());
+            }
+        }
     }
 }

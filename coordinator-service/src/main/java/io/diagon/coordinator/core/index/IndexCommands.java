@@ -94,6 +94,7 @@ public final class IndexCommands {
     /** Returns when this coordinator has the resulting cluster state. */
     public void execute(ClusterCommand.Builder command, Duration timeout) {
         RepositoryPermission.check(state(), command.build(), access);
+        DefinitionPermission.check(state(), command.build(), access);
         TemplatePermission.check(state(), command.build(), access);
         master.execute(command.build(), timeout);
     }

@@ -378,8 +378,19 @@ public final class BulkExecutor {
     private Optional<PercolatorQueries> queries(Object target, Access access) {
         IndexMetadata index = ((WriteTarget) target).index();
         return PercolatorQueries.has(index)
-                ? Optional.of(new PercolatorQueries(index, breaker, memory -> lookups.apply(access, memory)))
+                ? Optional.of(new PercolatorQueries(index, breaker, memory -> lookupsOf(access, memory)))
                 : Optional.empty();
+    }
+
+    /** Updates, copies and pipelines write the queries of other users. Their lookups would get the writer's roles. */
+    private IndexedDocuments lookupsOf(Access access, RequestMemory memory) {
+        if (access.user().name().isEmpty()) {
+            return lookups.apply(access, memory);
+        }
+        return document -> {
+            throw SearchException.invalid(
+                    "with security, a stored query can not look up documents [" + document.index() + "]");
+        };
     }
 
     /**

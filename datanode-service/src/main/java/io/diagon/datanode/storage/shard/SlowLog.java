@@ -97,15 +97,18 @@ public final class SlowLog {
         });
     }
 
+    /** Leaves out the restrictions, which hold the key of masked fields. */
     private static String describe(ByteString request) {
         if (request.size() > MAX_REQUEST_BYTES) {
             return request.size() + " bytes";
         }
         try {
-            return TextFormat.printer()
-                    .emittingSingleLine(true)
-                    .printToString(
-                            ShardSearchRequest.parseFrom(request).toBuilder().clearRestriction());
+            ShardSearchRequest.Builder shown =
+                    ShardSearchRequest.parseFrom(request).toBuilder().clearRestriction();
+            if (shown.hasFetch()) {
+                shown.getFetchBuilder().clearRestriction();
+            }
+            return TextFormat.printer().emittingSingleLine(true).printToString(shown);
         } catch (InvalidProtocolBufferException tooDeep) {
             return request.size() + " bytes";
         }
