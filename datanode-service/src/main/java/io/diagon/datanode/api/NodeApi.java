@@ -10,7 +10,6 @@ import io.diagon.datanode.api.metrics.RepositoryMetrics;
 import io.diagon.datanode.api.metrics.ShardStatistics;
 import io.diagon.datanode.api.rpc.CallStreams;
 import io.diagon.datanode.api.rpc.DanglingIndicesGrpcService;
-import io.diagon.datanode.api.rpc.LargeRequests;
 import io.diagon.datanode.api.rpc.ReplicationGrpcService;
 import io.diagon.datanode.api.rpc.RepositoryGrpcService;
 import io.diagon.datanode.api.rpc.ShardAdminGrpcService;
@@ -35,6 +34,7 @@ import io.diagon.datanode.lifecycle.replication.ReplicaSession;
 import io.diagon.datanode.storage.Storage;
 import io.diagon.datanode.storage.shard.ShardRegistry;
 import io.diagon.engine.NativeTexts;
+import io.diagon.memory.LargeRequests;
 import io.diagon.memory.Ledger;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -133,7 +133,8 @@ public final class NodeApi {
         ShortTasks shortTasks = new ShortTasks();
 
         ScriptPool searchScripts = new ScriptPool(pools.searchScript(), scripts);
-        this.queryPhase = new QueryPhase(shards, pools.search(), searchScripts, shortTasks, readers, cache, metrics);
+        this.queryPhase = new QueryPhase(
+                state::current, shards, pools.search(), searchScripts, shortTasks, readers, cache, metrics);
         this.replication = new ReplicationGrpcService(
                 closed -> new ReplicaSession(shards, pools.verify(), storage.diskSpace(), closed),
                 storage.fileCache()::files,
@@ -183,7 +184,7 @@ public final class NodeApi {
                                 pools,
                                 breaker),
                         breaker),
-                new RepositoryGrpcService(storage.repositories(), storage.fileCache(), state::current),
+                new RepositoryGrpcService(storage.repositories(), storage.fileCache(), state::current, breaker),
                 new DanglingIndicesGrpcService(dangling));
     }
 

@@ -56,7 +56,7 @@ public final class LeaderClient implements AutoCloseable {
         this.open = open;
     }
 
-    /** Pays for the heap that a user's command takes on the master, which has to parse it before it can refuse it. */
+    /** Pays for a user's command, which the master has to receive before it can refuse it. */
     public RequestMemory commandMemory() {
         return commands.open();
     }

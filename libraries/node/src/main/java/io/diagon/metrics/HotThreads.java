@@ -1,5 +1,7 @@
 package io.diagon.metrics;
 
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
 import io.diagon.protocol.shard.HotThreadsRequest;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadInfo;
@@ -14,6 +16,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongUnaryOperator;
@@ -29,6 +32,9 @@ public final class HotThreads {
     private static final int MAX_FRAMES = 64;
     private static final Duration BETWEEN_SNAPSHOTS = Duration.ofMillis(10);
 
+    /** Each request keeps all its snapshots, and pauses the process for each. */
+    private static final Semaphore RUNNING = new Semaphore(4);
+
     private static int contentionRequests;
 
     private HotThreads() {}
@@ -40,6 +46,17 @@ public final class HotThreads {
 
     /** Returns the text of OpenSearch's hot threads API. Blocks for the interval and the snapshots. */
     public static String describe(HotThreadsRequest request) {
+        if (!RUNNING.tryAcquire()) {
+            throw new SearchException(ErrorCode.REJECTED_EXECUTION, "too many requests for hot threads are running");
+        }
+        try {
+            return sample(request);
+        } finally {
+            RUNNING.release();
+        }
+    }
+
+    private static String sample(HotThreadsRequest request) {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
         Map<Long, Long> nanos = measure(threads, request);
         long[] busiest = nanos.entrySet().stream()

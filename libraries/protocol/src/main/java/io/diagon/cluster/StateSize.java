@@ -11,6 +11,8 @@ import io.diagon.memory.MessageHeap;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.IndexRouting;
 import io.diagon.protocol.cluster.StoredCode;
+import io.diagon.protocol.mapping.FieldMapping;
+import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.shard.WorkloadUsage;
 import io.diagon.settings.IndexSettings;
 import java.util.HashMap;
@@ -60,7 +62,21 @@ public record StateSize(long bytes, long openCopies, long shardBytes, long codeB
                 : HEAP.getUnchecked(part);
     }
 
+    /** The characters of the full names of fields. Catalogs, statistics and engines build these names. */
+    private static long fullNames(List<FieldMapping> siblings, long prefix) {
+        long characters = 0;
+        for (FieldMapping field : siblings) {
+            long length = prefix + field.getName().length() + 1;
+            characters +=
+                    length + fullNames(field.getPropertiesList(), length) + fullNames(field.getFieldsList(), length);
+        }
+        return characters;
+    }
+
     private static long estimate(Message part) {
+        if (part instanceof IndexMapping mapping) {
+            return Math.max(MessageHeap.of(part), Character.BYTES * fullNames(mapping.getPropertiesList(), 0));
+        }
         return part instanceof IndexMetadata index
                 ? MessageHeap.of(
                                 index.toBuilder().clearMapping().clearAnalysis().build())
@@ -156,10 +172,15 @@ public record StateSize(long bytes, long openCopies, long shardBytes, long codeB
         return new StateSize(-bytes, -openCopies, -shardBytes, -codeBytes);
     }
 
-    /** An engine also gets the names of the aliases, and settings as lists. */
+    /** An engine also gets the names of the aliases, and settings as lists. Each upload has the whole aliases. */
     private static long definitionOfEngine(IndexMetadata index) {
         return heapOf(index.getMapping())
                 + heapOf(index.getAnalysis())
+                + (Uploads.isEnabled(index)
+                        ? index.getAliasesMap().values().stream()
+                                .mapToLong(Message::getSerializedSize)
+                                .sum()
+                        : 0)
                 + Stream.concat(
                                 index.getAliasesMap().keySet().stream(),
                                 index.getSettingsMap().values().stream().flatMap(Splitter.on(',')::splitToStream))

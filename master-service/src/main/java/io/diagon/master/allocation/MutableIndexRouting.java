@@ -18,7 +18,9 @@ final class MutableIndexRouting {
     private final IndexMetadata metadataBefore;
     private final List<ShardRouting> shardsBefore;
     private final ShardCounts counts;
-    private final IndexMetadata.Builder metadata;
+    /** Null before a change, because a builder copies all aliases. */
+    private IndexMetadata.@Nullable Builder changed;
+
     private List<ShardRouting> shards;
     /** Null after a change. */
     private @Nullable Map<Integer, List<ShardRouting>> byNumber;
@@ -29,7 +31,6 @@ final class MutableIndexRouting {
         this.metadataBefore = index;
         this.shardsBefore = shards;
         this.counts = counts;
-        this.metadata = index.toBuilder();
         this.shards = new ArrayList<>(shards);
         shards.forEach(copy -> counts.add(index.getUuid(), copy));
     }
@@ -37,6 +38,13 @@ final class MutableIndexRouting {
     /** The metadata before the round. Its primary terms and in-sync sets may be outdated. */
     IndexMetadata metadata() {
         return metadataBefore;
+    }
+
+    private IndexMetadata.Builder edit() {
+        if (changed == null) {
+            changed = metadataBefore.toBuilder();
+        }
+        return changed;
     }
 
     String uuid() {
@@ -60,7 +68,7 @@ final class MutableIndexRouting {
     }
 
     List<String> inSync(int number) {
-        return ShardCopies.inSyncIds(metadata, number);
+        return ShardCopies.inSyncIds(changed == null ? metadataBefore : changed, number);
     }
 
     /** Whether the copy is the primary of a shard that has never been started. */
@@ -102,21 +110,23 @@ final class MutableIndexRouting {
 
     /** Every new primary gets a new term, so that requests of the previous primary are rejected. */
     void incrementPrimaryTerm(int number) {
-        metadata.setPrimaryTerms(number, metadata.getPrimaryTerms(number) + 1);
+        edit().setPrimaryTerms(number, edit().getPrimaryTerms(number) + 1);
     }
 
     void requestBlobCheck(int number) {
-        Uploads.requestCheck(metadata, number);
+        Uploads.requestCheck(edit(), number);
     }
 
     void removeFromRecoverySource(int number) {
-        RoutingChanges.removeFromRecoverySource(metadata, number);
+        RoutingChanges.removeFromRecoverySource(edit(), number);
     }
 
     void setInSync(int number, List<String> allocationIds) {
-        metadata.setInSync(
-                number,
-                metadata.getInSync(number).toBuilder().clearAllocationIds().addAllAllocationIds(allocationIds));
+        edit().setInSync(
+                        number,
+                        edit().getInSync(number).toBuilder()
+                                .clearAllocationIds()
+                                .addAllAllocationIds(allocationIds));
     }
 
     /** Reverts all changes of the round. Later phases skip the index. */
@@ -134,7 +144,7 @@ final class MutableIndexRouting {
         if (reverted) {
             return Optional.empty();
         }
-        IndexMetadata after = metadata.build();
+        IndexMetadata after = changed == null ? metadataBefore : changed.build();
         if (shards.equals(shardsBefore) && after.equals(metadataBefore)) {
             return Optional.empty();
         }

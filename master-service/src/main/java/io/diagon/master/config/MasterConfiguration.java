@@ -1,5 +1,7 @@
 package io.diagon.master.config;
 
+import io.diagon.error.GrpcFailures;
+import io.diagon.error.SearchException;
 import io.diagon.kubernetes.DynamicSettings;
 import io.diagon.master.allocation.Allocator;
 import io.diagon.master.allocation.FloodStage;
@@ -15,8 +17,11 @@ import io.diagon.master.state.CommandQueue;
 import io.diagon.master.state.RaftNode;
 import io.diagon.master.state.RaftPeers;
 import io.diagon.membership.MasterVersions;
+import io.diagon.memory.LargeRequests;
+import io.diagon.memory.RequestBreaker;
 import io.diagon.metrics.HotThreads;
 import io.diagon.metrics.ProcessCounters;
+import io.diagon.protocol.cluster.MasterServiceGrpc;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.shard.NodeStats;
@@ -222,7 +227,7 @@ public class MasterConfiguration {
                 properties.cluster().adoptWait(),
                 commands::execute,
                 System::currentTimeMillis);
-        return new MasterGrpcService(
+        var service = new MasterGrpcService(
                 raft,
                 commands,
                 registry,
@@ -233,6 +238,8 @@ public class MasterConfiguration {
                 checks,
                 published,
                 System::currentTimeMillis);
+        RequestBreaker parsing = new RequestBreaker(() -> Runtime.getRuntime().maxMemory() / 6);
+        return LargeRequests.charged(service, MasterServiceGrpc.getExecuteMethod(), parsing);
     }
 
     /** Tells coordinators the statistics of this process. Data nodes have the other methods of the service. */
@@ -241,8 +248,15 @@ public class MasterConfiguration {
         return new ShardAdminServiceGrpc.ShardAdminServiceImplBase() {
             @Override
             public void stats(NodeStatsRequest request, StreamObserver<NodeStats> observer) {
+                String hotThreads;
+                try {
+                    hotThreads = request.hasHotThreads() ? HotThreads.describe(request.getHotThreads()) : "";
+                } catch (SearchException refused) {
+                    observer.onError(GrpcFailures.toStatus(refused));
+                    return;
+                }
                 observer.onNext(NodeStats.newBuilder()
-                        .setHotThreads(request.hasHotThreads() ? HotThreads.describe(request.getHotThreads()) : "")
+                        .setHotThreads(hotThreads)
                         .setHost(ProcessCounters.read()
                                 .setPublishedStates(published.whole())
                                 .setPublishedDiffs(published.diffs()))

@@ -131,7 +131,9 @@ public final class InPlaceSplit {
         if (problem.isPresent()) {
             return fail(state, source, problem.get(), nowMillis);
         }
-        if (split.getReadyShardsCount() < source.getNumberOfShards() || !hasAsManyCopies(state, source, target)) {
+        if (split.getReadyShardsCount() < source.getNumberOfShards()
+                || !hasAsManyCopies(state, source, target)
+                || IndexCreation.uuidsInSnapshots(state).contains(source.getUuid())) {
             return Decision.NOTHING;
         }
         return isHandoff

@@ -237,12 +237,16 @@ public final class IndexCreation {
                 .build();
     }
 
-    /** A snapshot takes the metadata of its indices when it ends. */
-    public static void checkNotInSnapshot(ClusterState state, List<IndexMetadata> indices, String verb) {
-        Set<String> uuids = state.snapshots().getOperationsList().stream()
+    static Set<String> uuidsInSnapshots(ClusterState state) {
+        return state.snapshots().getOperationsList().stream()
                 .flatMap(operation -> operation.getCreate().getSnapshot().getIndicesList().stream())
                 .map(Snapshot.Index::getUuid)
                 .collect(Collectors.toSet());
+    }
+
+    /** A snapshot takes the metadata of its indices when it ends. */
+    public static void checkNotInSnapshot(ClusterState state, List<IndexMetadata> indices, String verb) {
+        Set<String> uuids = uuidsInSnapshots(state);
         List<String> names = indices.stream()
                 .filter(index -> uuids.contains(index.getUuid()))
                 .map(IndexMetadata::getName)

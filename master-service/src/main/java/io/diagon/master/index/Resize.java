@@ -55,9 +55,9 @@ public final class Resize {
                     + source.getName()
                     + "], this will disable metadata writes and cause the shards to be unassigned");
         }
+        IndexMetadata built = target.build();
         for (int shard : target.getRecoverySource().getShardsList()) {
-            if (ShardCopies.nodesWithAll(
-                            state, source, DocumentRouter.overlapping(target.build(), shard, source), false)
+            if (ShardCopies.nodesWithAll(state, source, DocumentRouter.overlapping(built, shard, source), false)
                     .isEmpty()) {
                 throw illegalState("index " + source.getName() + " must have all shards allocated on the same node to "
                         + LowerCase.of(command.getType().name()) + " index");

@@ -59,7 +59,7 @@ public final class DefinitionChecks implements CheckedCommands.Check, AutoClosea
         this.connect = connect;
     }
 
-    /** Waits for the sender's earlier checks. New fields of documents have no user, so their index is the sender. */
+    /** Waits for the sender's earlier checks. Without a user, the index is the sender. */
     @Override
     public void check(ClusterState state, IndexDefinitions.Changed changed) {
         String user = CurrentUser.name();

@@ -40,6 +40,7 @@ import io.diagon.master.state.RaftPeers;
 import io.diagon.master.state.ReplicatedLog;
 import io.diagon.master.state.SecurityChanges;
 import io.diagon.memory.CurrentUser;
+import io.diagon.memory.FairExecutor;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.ClusterVersions;
 import io.diagon.protocol.cluster.CommandResponse;
@@ -74,7 +75,11 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -101,6 +106,11 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
             ClusterCommand.KindCase.REPORT_SPLIT,
             ClusterCommand.KindCase.ADVANCE_INDEX,
             ClusterCommand.KindCase.REPORT_OPERATION);
+
+    private final UserDecisions decisions = new UserDecisions(Duration.ofSeconds(5));
+    /** Explanations and dry runs compute on this thread, so the carriers stay free for heartbeats. */
+    private final FairExecutor trials = new FairExecutor(
+            1, 32, Thread.ofPlatform().name("cluster-trials").daemon().factory());
 
     private final StateLimits limits;
     private final UserCommands users;
@@ -251,8 +261,8 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
         String user = userOf(command);
         CheckedCommands checked = new CheckedCommands(
                 (decider, timeout) -> CurrentUser.call(user, () -> queue.execute(source, decider, timeout)),
-                (seen, changed) -> CurrentUser.run(command.getOwner(), () -> checks.check(seen, changed)));
-        Decider decider = decider(command);
+                (seen, changed) -> CurrentUser.run(user, () -> checks.check(seen, changed)));
+        Decider decider = user.isEmpty() ? decider(command) : decisions.limited(user, decider(command));
         if (UNLIMITED.contains(command.getKindCase())) {
             return checked.execute(decider, COMMAND_TIMEOUT);
         }
@@ -357,13 +367,26 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
         RerouteResponse.Builder answer = RerouteResponse.newBuilder();
         ClusterState after;
         if (command.getDryRun()) {
-            after = raft.stateMachine().current();
-            Decision decision = decideReroute(after, command, answer);
-            answer.setState(decision.applyTo(after).toMessage());
+            after = inTurn(() -> {
+                ClusterState state = raft.stateMachine().current();
+                answer.setState(
+                        decideReroute(state, command, answer).applyTo(state).toMessage());
+                return state;
+            });
         } else {
             after = queue.execute("reroute", state -> decideReroute(state, command, answer), COMMAND_TIMEOUT);
         }
         return acknowledged(after).setReroute(answer).build();
+    }
+
+    private <T> T inTurn(Supplier<T> trial) {
+        try {
+            return CompletableFuture.supplyAsync(trial, trials).join();
+        } catch (RejectedExecutionException full) {
+            throw new SearchException(ErrorCode.REJECTED_EXECUTION, "too many explanations and dry runs wait", full);
+        } catch (CompletionException failure) {
+            throw failure.getCause() instanceof SearchException known ? known : failure;
+        }
     }
 
     private static CommandResponse.Builder acknowledged(ClusterState state) {
@@ -386,7 +409,8 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
             ExplainAllocationRequest request, StreamObserver<ExplainAllocationResponse> observer) {
         answer(observer, () -> {
             requireLeader();
-            return allocator.explain(raft.stateMachine().current(), registry.reports(), request, clock.getAsLong());
+            return inTurn(() ->
+                    allocator.explain(raft.stateMachine().current(), registry.reports(), request, clock.getAsLong()));
         });
     }
 

@@ -1,6 +1,7 @@
 package io.diagon.master.snapshot;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.FeatureLevels;
 import io.diagon.cluster.Incarnations;
 import io.diagon.cluster.ShardKey;
 import io.diagon.cluster.Snapshots;
@@ -11,6 +12,7 @@ import io.diagon.master.index.InPlaceSplit;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.lifecycle.Split;
 import io.diagon.protocol.snapshot.OperationReport;
 import io.diagon.protocol.snapshot.OperationResult;
 import io.diagon.protocol.snapshot.Repository;
@@ -22,6 +24,7 @@ import io.diagon.protocol.snapshot.SnapshotStateOrBuilder;
 import io.diagon.settings.ClusterSettings;
 import io.diagon.settings.RepositorySettings;
 import io.diagon.settings.ShardRuleSettings;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -36,6 +39,9 @@ import java.util.stream.Stream;
  */
 public final class RepositoryOperations {
     private static final int MAX_OPERATIONS = 100;
+
+    /** The owner of an index chooses its delay, and the snapshots of all users wait meanwhile. */
+    private static final Duration MAX_DELAY_OF_INDEX = Duration.ofMinutes(5);
 
     private RepositoryOperations() {}
 
@@ -124,7 +130,10 @@ public final class RepositoryOperations {
             if (index == null) {
                 throw SearchException.noSuchIndex(entry.getName());
             }
-            InPlaceSplit.checkNotRunning(index);
+            if (index.getSplit().getPhase() != Split.Phase.FILLING
+                    || state.featureLevel() < FeatureLevels.VERSION_1_1) {
+                InPlaceSplit.checkNotRunning(index); // otherwise the handoff waits for the snapshot
+            }
             entry.setUuid(index.getUuid()).setDataStream(index.getBacking().getDataStream());
             for (int shard = 0; shard < index.getNumberOfShards(); shard++) {
                 boolean isMissing = state.primary(index.getUuid(), shard)
@@ -143,10 +152,14 @@ public final class RepositoryOperations {
 
     /** A snapshot waits for a primary as long as the cluster waits for the node of a replica. */
     private static boolean isLost(ClusterState state, IndexMetadata index, ShardRouting primary, long nowMillis) {
+        long ofCluster = ShardRuleSettings.nodeLeftDelayMillis(IndexMetadata.getDefaultInstance(), state.settings());
+        long delay = Math.clamp(
+                ShardRuleSettings.nodeLeftDelayMillis(index, state.settings()),
+                5_000,
+                Math.max(ofCluster, MAX_DELAY_OF_INDEX.toMillis()));
         return Snapshots.hasFailedForGood(index, primary)
                 || (primary.getState() == ShardRouting.State.UNASSIGNED
-                        && nowMillis - primary.getUnassignedMillis()
-                                > Math.max(5_000, ShardRuleSettings.nodeLeftDelayMillis(index, state.settings())));
+                        && nowMillis - primary.getUnassignedMillis() > delay);
     }
 
     private static void checkNotRead(ClusterState state, String uuid) {

@@ -35,7 +35,7 @@ import java.util.concurrent.atomic.AtomicLong;
  * answer. So no command decides on a state that another command is about to change.
  *
  * <p>The commands of nodes go first, so no user delays a failover by more than one decision. The {@link CurrentUser}s
- * take turns, and their decisions have a {@link DecisionScope}.
+ * take turns.
  */
 public final class CommandQueue implements AutoCloseable {
     /** For each user, and for all nodes together. */
@@ -169,8 +169,7 @@ public final class CommandQueue implements AutoCloseable {
         try {
             ClusterState after;
             try {
-                after = decideAndReplicate(
-                        command.user.isEmpty() ? command.decider : DecisionScope.around(command.decider));
+                after = decideAndReplicate(command.decider);
             } finally {
                 end(command);
             }

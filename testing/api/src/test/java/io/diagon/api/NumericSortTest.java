@@ -86,4 +86,14 @@ class NumericSortTest extends SharedClusterTest {
                         {"sort": [{"v": {"numeric_type": "double"}}], "search_after": [1.5]}\
                         """)).contains("\"sort\":[2.0]").doesNotContain("\"sort\":[1.0]");
     }
+
+    @Test
+    void allShardsOfANodeSortByTheFieldOfTheLastDocument() throws Exception {
+        send("PUT", "/dynamic", "{\"settings\": {\"number_of_shards\": 16, \"number_of_replicas\": 0}}");
+        for (int field = 0; field < 30; field++) {
+            send("POST", "/dynamic/_doc", "{\"f" + field + "\": 1}");
+
+            assertThat(send("GET", "/dynamic/_search?sort=f" + field, "")).contains("\"failed\":0");
+        }
+    }
 }

@@ -155,8 +155,8 @@ class SnapshotTest extends SharedClusterTest {
         writeBlob(blob, 1, metadata.build().toByteArray(), 1);
         assertThatThrownBy(() -> restore("crafted", "s", "copy", ""))
                 .hasMessageContaining("[_id] is defined more than once");
-        writeBlob(blob, 1, new byte[1 << 20], (int) (Runtime.getRuntime().maxMemory() >> 23));
-        assertThatThrownBy(() -> restore("crafted", "s", "copy", "")).hasMessageContaining("a sixteenth of the heap");
+        writeBlob(blob, 1, new byte[1 << 20], (int) (Runtime.getRuntime().maxMemory() >> 23) + 1);
+        assertThatThrownBy(() -> restore("crafted", "s", "copy", "")).hasMessageContaining("an eighth of the heap");
     }
 
     @Test
@@ -386,5 +386,18 @@ class SnapshotTest extends SharedClusterTest {
         assertThat(send("GET", "/_cat/snapshots/scheduled", ""))
                 .contains("by-hand", "often-")
                 .doesNotContain(first);
+    }
+
+    @Test
+    void aSplitThatCannotEndStopsNoSnapshot() throws Exception {
+        create("splitting", 1, 20);
+        send("PUT", "/splitting/_settings", "{\"routing.allocation.total_shards_per_node\": 1}");
+        send("POST", "/splitting/_split?wait_for_completion=false", "{\"settings\": {\"number_of_shards\": 2}}");
+
+        snapshot("splitting", "s");
+        restore("splitting", "s", "unsplit", "");
+
+        assertThat(contents("unsplit")).isEqualTo(contents("splitting"));
+        send("DELETE", "/splitting/_split", "");
     }
 }

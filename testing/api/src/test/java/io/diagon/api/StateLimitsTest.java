@@ -145,4 +145,15 @@ class StateLimitsTest extends SharedClusterTest {
 
         assertBadRequest("POST", "/first/_search?explain", "{\"rescore\": [" + rescorers + "]}", "too deeply");
     }
+
+    @Test
+    void fieldsCountWithTheirFullNames() {
+        rest.put("/_cluster/settings", "{\"persistent\": {\"cluster.max_state_size\": \"200kb\"}}");
+
+        assertBadRequest(
+                "PUT",
+                "/first/_doc/1",
+                "{\"" + "o".repeat(5000) + "\": " + document(50, 1) + "}",
+                "cluster.max_state_size");
+    }
 }

@@ -6,6 +6,8 @@ import io.diagon.datanode.storage.repository.BlobUsage;
 import io.diagon.datanode.storage.repository.FileCache;
 import io.diagon.datanode.storage.repository.Repositories;
 import io.diagon.datanode.storage.repository.UploadedIndices;
+import io.diagon.memory.FairShare;
+import io.diagon.memory.RequestBreaker;
 import io.diagon.protocol.cluster.DanglingIndicesResponse;
 import io.diagon.protocol.repository.IntegrityResponse;
 import io.diagon.protocol.repository.OwnerResponse;
@@ -19,15 +21,19 @@ import io.diagon.protocol.repository.VerifyRequest;
 import io.diagon.protocol.repository.VerifyResponse;
 import io.diagon.protocol.snapshot.Repository;
 import io.grpc.stub.StreamObserver;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /** Reads repositories for coordinators. Calls block on virtual threads. */
 public final class RepositoryGrpcService extends RepositoryServiceGrpc.RepositoryServiceImplBase {
     private final Repositories repositories;
     private final FileCache cache;
+    private final RequestBreaker breaker;
     private final Supplier<ClusterState> state;
 
-    public RepositoryGrpcService(Repositories repositories, FileCache cache, Supplier<ClusterState> state) {
+    public RepositoryGrpcService(
+            Repositories repositories, FileCache cache, Supplier<ClusterState> state, RequestBreaker breaker) {
+        this.breaker = breaker;
         this.cache = cache;
         this.state = state;
         this.repositories = repositories;
@@ -82,7 +88,12 @@ public final class RepositoryGrpcService extends RepositoryServiceGrpc.Repositor
 
     @Override
     public void readMetadata(ReadMetadataRequest request, StreamObserver<SnapshotMetadata> observer) {
-        Calls.answer(observer, () -> repositories.get(request.getRepository()).metadata(request.getSnapshotUuid()));
+        Calls.answerLater(observer, breaker, request, FairShare.NO_USER, memory -> {
+            SnapshotMetadata metadata =
+                    repositories.get(request.getRepository()).metadata(request.getSnapshotUuid());
+            memory.add(metadata.getSerializedSize(), "<snapshot_metadata>");
+            return CompletableFuture.completedFuture(metadata);
+        });
     }
 
     @Override

@@ -34,6 +34,7 @@ import io.diagon.protocol.shard.NodeSamplesRequest;
 import io.diagon.protocol.shard.NodeStats;
 import io.diagon.protocol.shard.NodeStatsRequest;
 import io.diagon.protocol.shard.ShardAdminServiceGrpc;
+import io.diagon.protocol.shard.ShardStats;
 import io.diagon.protocol.shard.ShardsRequest;
 import io.diagon.protocol.shard.ShardsResponse;
 import io.grpc.stub.StreamObserver;
@@ -58,6 +59,10 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
     private static final long FIELD_BYTES = 64;
     /** Readers name the groups of searches, and no worker can take the statistics of a whole node. */
     private static final long MAX_GROUP_BYTES = 512 << 10;
+    /** Owners name the fields. Above this sum, only the shards of a usual size report theirs. */
+    private static final long MAX_ENGINE_BYTES = 4 << 20;
+
+    private static final int USUAL_ENGINE_BYTES = 2 << 10;
 
     private static final Duration MAPPING_TIMEOUT = Duration.ofSeconds(25);
 
@@ -224,9 +229,10 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
 
     @Override
     public void checkDefinition(CheckDefinitionRequest request, StreamObserver<CheckDefinitionResponse> observer) {
-        Calls.answer(observer, () -> {
-            CurrentUser.run(request.getUser(), () -> pools.analyze().run(() -> ShardSettings.check(request, engines)));
-            return CheckDefinitionResponse.getDefaultInstance();
+        Calls.answerLater(observer, breaker, request, request.getUser(), memory -> {
+            memory.add(MessageHeap.of(request), "<definition>"); // it may wait for longer than the master does
+            pools.analyze().run(() -> ShardSettings.check(request, engines));
+            return CompletableFuture.completedFuture(CheckDefinitionResponse.getDefaultInstance());
         });
     }
 
@@ -249,16 +255,26 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
                     .build();
         }
         Collection<IndexShard> asked = asked(request);
-        long[] groupBytes = {0};
-        (request.getRecent() ? shardStatistics.recent(asked) : shardStatistics.now(asked)).forEach(shard -> {
-            EngineStats engine = shard.getEngine();
-            memory.add(FIELD_BYTES * (engine.getCompletionCount() + engine.getFielddataCount()), "<statistics>");
-            groupBytes[0] += shard.getSearchGroupsMap().keySet().stream()
+        long groupBytes = 0;
+        long engineBytes = 0;
+        var all = (request.getRecent() ? shardStatistics.recent(asked) : shardStatistics.now(asked)).iterator();
+        while (all.hasNext()) {
+            ShardStats shard = all.next();
+            ShardStats.Builder sent = stats.addShardsBuilder().mergeFrom(shard);
+            groupBytes += shard.getSearchGroupsMap().keySet().stream()
                     .mapToLong(name -> FIELD_BYTES + name.length())
                     .sum();
-            boolean dropsGroups = request.getShardsCount() == 0 && groupBytes[0] > MAX_GROUP_BYTES;
-            stats.addShards(dropsGroups ? shard.toBuilder().clearSearchGroups().build() : shard);
-        });
+            if (request.getShardsCount() == 0 && groupBytes > MAX_GROUP_BYTES) {
+                sent.clearSearchGroups();
+            }
+            int own = shard.getEngine().getSerializedSize();
+            engineBytes += own;
+            if (own > USUAL_ENGINE_BYTES && engineBytes > MAX_ENGINE_BYTES) {
+                sent.getEngineBuilder().clearCompletion().clearFielddata();
+            }
+            EngineStats engine = sent.getEngine();
+            memory.add(FIELD_BYTES * (engine.getCompletionCount() + engine.getFielddataCount()), "<statistics>");
+        }
         if (request.getWithNode()) {
             stats.setHost(nodeStatistics.host()).addAllCorruptionMarkers(nodeStatistics.corruptionMarkers());
             nodeStatistics.uncleanShutdown().ifPresent(stats::setUncleanShutdown);

@@ -1,6 +1,7 @@
 package io.diagon.datanode.api.search;
 
 import com.google.protobuf.ByteString;
+import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardKey;
 import io.diagon.datanode.base.admission.ResponseMemory;
 import io.diagon.datanode.base.admission.ScriptPool;
@@ -30,6 +31,7 @@ import io.diagon.protocol.node.ShardTarget;
 import io.diagon.protocol.search.ShardSearchResponse;
 import io.diagon.protocol.shard.EngineStats;
 import io.diagon.tracing.Trace;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -61,6 +63,9 @@ public final class QueryPhase {
 
     private static final Attempt<ShardResult> IN_POOL = new Attempt.Again<>(Threads.WORKERS);
 
+    private static final Duration MAPPING_WAIT = Duration.ofSeconds(5);
+
+    private final Supplier<ClusterState> state;
     private final ShardRegistry shards;
     private final WorkerPool pool;
     private final ScriptPool scripts;
@@ -71,6 +76,7 @@ public final class QueryPhase {
     private final LongAdder completed = new LongAdder();
 
     public QueryPhase(
+            Supplier<ClusterState> state,
             ShardRegistry shards,
             WorkerPool pool,
             ScriptPool scripts,
@@ -78,6 +84,7 @@ public final class QueryPhase {
             OpenReaders readers,
             RequestCache cache,
             ShardObserver observer) {
+        this.state = state;
         this.shards = shards;
         this.pool = pool;
         this.scripts = scripts;
@@ -93,18 +100,15 @@ public final class QueryPhase {
     }
 
     /**
-     * Fails the queries that have timed out in the pool's queue. To call this periodically is cheaper than a timer task
-     * for each query, which wakes a thread for most of them.
+     * Fails the queries that have timed out or were cancelled in the pool's queue. To call this periodically is cheaper
+     * than a timer task for each query, which wakes a thread for most of them.
      */
     public void failExpired() {
-        long now = System.nanoTime();
-        Predicate<Runnable> hasExpired = task ->
-                task instanceof Task queued && queued.queries.getFirst().shared.expired(now);
+        Predicate<Runnable> hasEnded = task ->
+                task instanceof Task queued && queued.queries.getFirst().shared.hasEnded();
         for (WorkerPool threads : List.of(pool, pool.orRemote(true), scripts.threads())) {
             // The answer releases the account of the request, so the queue must not keep the request.
-            for (Runnable task : threads.removeWaiting(hasExpired)) {
-                ((Task) task).queries.forEach(query -> query.answer(query::timedOut));
-            }
+            threads.removeWaiting(hasEnded).forEach(Runnable::run); // an ended query searches nothing
         }
     }
 
@@ -342,7 +346,24 @@ public final class QueryPhase {
             if (known != null) {
                 return new Attempt.Done<>(result().setResponse(known).build());
             }
-            return search(shard, onCaller, started);
+            long applied = shard.mappingVersion();
+            try {
+                return search(shard, onCaller, started);
+            } catch (SearchException failure) {
+                // Another shard may have acknowledged a document with a new field, which the search names.
+                long newest = state.get()
+                        .indexByUuid(target.getShard().getIndexUuid())
+                        .map(index -> index.getMapping().getVersion())
+                        .orElse(applied);
+                if (failure.code().status() != 400 || newest <= applied) {
+                    throw failure;
+                }
+                if (onCaller > 0) {
+                    return IN_POOL;
+                }
+                shard.awaitMapping(newest, 0, MAPPING_WAIT);
+                return search(shard, 0, System.nanoTime());
+            }
         }
 
         /** An idle shard answers from its statistics, because a reader would open its engine, or keep it open. */

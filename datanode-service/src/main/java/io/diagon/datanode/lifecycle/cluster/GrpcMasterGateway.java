@@ -58,18 +58,17 @@ public final class GrpcMasterGateway implements MasterGateway {
                         .setMapping(fields)
                         .setDynamic(true))
                 .build();
-        CommandResponse answer;
         try (RequestMemory memory = master.commandMemory()) {
             MessageHeap.charge(command, memory, "<cluster_command>");
-            answer = master.execute(command, MAPPING_ATTEMPT, MAPPING_TIMEOUT);
+            CommandResponse answer = master.execute(command, MAPPING_ATTEMPT, MAPPING_TIMEOUT);
+            if (answer.hasFailure()) {
+                throw new SearchException(answer.getFailure());
+            }
+            return awaitState(answer, "put-mapping")
+                    .indexByUuid(shard.getIndexUuid())
+                    .map(IndexMetadata::getMapping)
+                    .orElseThrow(() -> SearchException.noSuchIndex(shard.getIndexName()));
         }
-        if (answer.hasFailure()) {
-            throw new SearchException(answer.getFailure());
-        }
-        return awaitState(answer, "put-mapping")
-                .indexByUuid(shard.getIndexUuid())
-                .map(IndexMetadata::getMapping)
-                .orElseThrow(() -> SearchException.noSuchIndex(shard.getIndexName()));
     }
 
     private ClusterState awaitState(CommandResponse answer, String event) {

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 final class ReplicaSender implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(ReplicaSender.class);
     private static final int BATCHES_UNDER_WAY = 8;
-    private static final long BATCH_BYTES = 1 << 20;
+    private static final int BATCH_BYTES = 1 << 20;
 
     /** A copy that answers, but installs no view in so many sessions, is failed. */
     private static final int MAX_SESSIONS_WITHOUT_VIEW = 25;
@@ -145,7 +145,7 @@ final class ReplicaSender implements Runnable {
                 sessionsWithoutView = 0;
             }
             // A recovering copy needs only the operations after its first view.
-            if (stream.underWay() >= window || (installed == null && !group.isInSync(allocationId))) {
+            if (!stream.hasRoom(window) || (installed == null && !group.isInSync(allocationId))) {
                 stream.await();
                 continue;
             }
@@ -182,7 +182,7 @@ final class ReplicaSender implements Runnable {
             next = records.isEmpty() ? from : LogRecords.lastSeqNo(records.getLast()) + 1;
             sent = state;
             // The network buffers hold one huge document at a time.
-            boolean isHuge = !records.isEmpty() && records.getLast().getOperationBytes() > 4 * BATCH_BYTES;
+            boolean isHuge = !records.isEmpty() && records.getLast().getOperationBytes() > 4L * BATCH_BYTES;
             window = isHuge ? 1 : BATCHES_UNDER_WAY;
         }
     }
@@ -193,7 +193,7 @@ final class ReplicaSender implements Runnable {
      */
     private List<LogRecord> read(LogCursor cursor, long from) {
         try {
-            return cursor.read(from, BATCH_BYTES);
+            return cursor.read(from, ReplicaStream.allowedBytes(BATCH_BYTES));
         } catch (SearchException e) {
             if (group.isPromotable(allocationId)) {
                 throw e;

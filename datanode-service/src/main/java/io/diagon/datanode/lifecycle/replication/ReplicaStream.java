@@ -9,8 +9,10 @@ import io.diagon.protocol.replication.ReplicateResponse;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,12 +22,20 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaStream implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+    /** Above so many unanswered bytes of the process, each stream sends one small request at a time. */
+    private static final long MAX_PROCESS_BYTES = Runtime.getRuntime().maxMemory() / 8;
+
+    private static final int SMALL_BYTES = 64 << 10;
+    private static final AtomicLong PROCESS_BYTES = new AtomicLong();
+
     private final Wakeup wakeup;
     private final Queue<ReplicateResponse> answers = new ConcurrentLinkedQueue<>();
     private final StreamObserver<ReplicateRequest> requests;
     private volatile @Nullable SearchException failure;
     private volatile long lastProgress = System.nanoTime();
-    private int underWay;
+    /** The sizes of the unanswered requests. */
+    private final Queue<Integer> underWay = new ArrayDeque<>();
+
     private Duration timeout = TIMEOUT;
 
     /** @param wakeup signalled for every answer and failure */
@@ -69,18 +79,31 @@ final class ReplicaStream implements AutoCloseable {
     }
 
     void send(ReplicateRequest.Builder request) {
-        if (underWay++ == 0) {
+        if (underWay.isEmpty()) {
             lastProgress = System.nanoTime();
         }
+        ReplicateRequest built = request.build();
+        underWay.add(built.getSerializedSize());
+        PROCESS_BYTES.addAndGet(built.getSerializedSize());
         try {
-            requests.onNext(request.build());
+            requests.onNext(built);
         } catch (IllegalStateException cancelled) {
             throw new SearchException(ErrorCode.NODE_NOT_CONNECTED, "stream to a copy broke", cancelled);
         }
     }
 
     int underWay() {
-        return underWay;
+        return underWay.size();
+    }
+
+    /** Whether another request fits into a window of so many. */
+    boolean hasRoom(int window) {
+        return underWay.size() < (PROCESS_BYTES.get() > MAX_PROCESS_BYTES ? 1 : window);
+    }
+
+    /** The bytes that the next request should have. */
+    static int allowedBytes(int wanted) {
+        return PROCESS_BYTES.get() > MAX_PROCESS_BYTES ? Math.min(wanted, SMALL_BYTES) : wanted;
     }
 
     /** The next answer; null: there is none yet. */
@@ -88,9 +111,9 @@ final class ReplicaStream implements AutoCloseable {
     ReplicateResponse poll() {
         ReplicateResponse answer = answers.poll();
         if (answer != null) {
-            assert underWay > 0 || answer.hasRefreshWanted() : "an answer has no request";
-            if (!answer.hasRefreshWanted() && --underWay == 0) {
-                timeout = TIMEOUT;
+            if (!answer.hasRefreshWanted()) {
+                PROCESS_BYTES.addAndGet(-underWay.remove());
+                timeout = underWay.isEmpty() ? TIMEOUT : timeout;
             }
             return answer;
         }
@@ -98,7 +121,7 @@ final class ReplicaStream implements AutoCloseable {
         if (cause != null) {
             throw cause;
         }
-        if (underWay > 0 && System.nanoTime() - lastProgress > timeout.toNanos()) {
+        if (!underWay.isEmpty() && System.nanoTime() - lastProgress > timeout.toNanos()) {
             throw new SearchException(ErrorCode.RECEIVE_TIMEOUT, "copy did not answer in time");
         }
         return null;
@@ -106,7 +129,7 @@ final class ReplicaStream implements AutoCloseable {
 
     /** Waits for an answer or another signal. It returns early enough for {@link #poll} to notice a timeout. */
     void await() {
-        wakeup.await(underWay > 0 ? Duration.ofSeconds(1) : Duration.ofMinutes(1));
+        wakeup.await(underWay() > 0 ? Duration.ofSeconds(1) : Duration.ofMinutes(1));
     }
 
     /** Waits for the next answer. */
@@ -120,6 +143,9 @@ final class ReplicaStream implements AutoCloseable {
 
     @Override
     public void close() {
+        while (!underWay.isEmpty()) {
+            PROCESS_BYTES.addAndGet(-underWay.remove());
+        }
         if (failure == null) {
             requests.onCompleted();
         }

@@ -80,12 +80,14 @@ final class ViewStream implements AutoCloseable {
         onProgress.accept(progress.build());
         for (ViewFile file : missing) {
             while (unsentBytes(file) > 0) {
-                int bytes =
-                        (int) Math.min(unsentBytes(file), rate == null ? CHUNK_BYTES : rate.chunkBytes(CHUNK_BYTES));
-                long pause = rate == null ? 0 : rate.take(bytes);
+                int most = ReplicaStream.allowedBytes(CHUNK_BYTES);
+                long unsent = unsentBytes(file);
+                int wanted = (int) Math.min(unsent, rate == null ? most : rate.chunkBytes(most));
+                long pause = rate == null ? 0 : rate.take(wanted);
                 TimeUnit.NANOSECONDS.sleep(pause);
                 throttledNanos += pause;
-                sendChunk(transfer, file, bytes);
+                sendChunk(transfer, file, wanted);
+                long bytes = unsent - unsentBytes(file);
                 onProgress.accept(
                         progress.setBytesSent(progress.getBytesSent() + bytes).build());
             }
@@ -112,9 +114,10 @@ final class ViewStream implements AutoCloseable {
     /** Sends the next part of the file. A damaged file fails the primary, so no copy gets it. */
     void sendChunk(ViewTransfer transfer, ViewFile file, int maxBytes) {
         assert unsentBytes(file) > 0 : file;
-        await(() -> stream.underWay() < CHUNKS_UNDER_WAY);
+        await(() -> stream.hasRoom(CHUNKS_UNDER_WAY));
         long offset = file.getBytes() - unsentBytes(file);
-        ByteString content = shard.maintenance().guarded(() -> transfer.read(file.getName(), offset, maxBytes));
+        ByteString content = shard.maintenance()
+                .guarded(() -> transfer.read(file.getName(), offset, ReplicaStream.allowedBytes(maxBytes)));
         sentBytes.put(file.getName(), offset + content.size());
         if (unsentBytes(file) == 0) {
             allowVerification(file.getBytes());

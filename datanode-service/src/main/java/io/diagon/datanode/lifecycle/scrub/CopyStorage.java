@@ -63,12 +63,16 @@ final class CopyStorage implements BlobScrub.Storage {
 
     @Override
     public Optional<ShardView> readManifest(String name) {
-        Optional<byte[]> bytes = ranges().read(Manifest.file(name));
-        Optional<ShardView> view = bytes.flatMap(stored -> parse(name, stored));
-        if (view.isPresent() && name.equals(recorded()) && savedManifest(name).isEmpty()) {
-            save(Manifest.file(name).getName(), bytes.orElseThrow(), view.get());
-        }
-        return view;
+        return Manifest.inTurn(name, () -> {
+            Optional<byte[]> bytes = ranges().read(Manifest.file(name));
+            Optional<ShardView> view = bytes.flatMap(stored -> parse(name, stored));
+            if (view.isPresent()
+                    && name.equals(recorded())
+                    && savedManifest(name).isEmpty()) {
+                save(Manifest.file(name).getName(), bytes.orElseThrow(), view.get());
+            }
+            return view;
+        });
     }
 
     /** Replaces the files of earlier manifests. A full disk must not fail the proof that would free it. */
@@ -87,14 +91,16 @@ final class CopyStorage implements BlobScrub.Storage {
 
     @Override
     public Optional<ShardView> savedManifest(String name) {
-        Path path = local.saved().resolve(Manifest.file(name).getName());
-        try {
-            Optional<ShardView> view = parse(name, Files.readAllBytes(path));
-            intact.put(path.getFileName().toString(), view.map(_ -> path));
-            return view;
-        } catch (IOException missing) {
-            return Optional.empty();
-        }
+        return Manifest.inTurn(name, () -> {
+            Path path = local.saved().resolve(Manifest.file(name).getName());
+            try {
+                Optional<ShardView> view = parse(name, Files.readAllBytes(path));
+                intact.put(path.getFileName().toString(), view.map(_ -> path));
+                return view;
+            } catch (IOException missing) {
+                return Optional.empty();
+            }
+        });
     }
 
     private Optional<ShardView> parse(String name, byte[] bytes) {

@@ -108,7 +108,10 @@ final class OperationEnd {
         Set<String> complete = Snapshots.shards(snapshot.build())
                 .map(ShardSnapshot::getManifest)
                 .gather(Gatherers.mapConcurrent(
-                        PARALLEL_READS, name -> !name.isEmpty() && isComplete(repository, name) ? name : ""))
+                        PARALLEL_READS,
+                        name -> !name.isEmpty() && Manifest.inTurn(name, () -> isComplete(repository, name))
+                                ? name
+                                : ""))
                 .collect(Collectors.toSet());
         snapshot.getIndicesBuilderList().stream()
                 .flatMap(index -> index.getShardsBuilderList().stream())

@@ -310,8 +310,9 @@ public final class RecoverySources implements ShardSource {
         } else {
             inherited.addAll(restore(shard, index, config));
         }
-        if (!inherited.isEmpty()) {
-            try (ShardEngine engine = engines.open(shard.store().engine(shard.key()), config)) {
+        try (ShardEngine engine = engines.open(shard.store().engine(shard.key()), config)) {
+            engine.requireMemory(); // a small request can make many copies
+            if (!inherited.isEmpty()) {
                 remote.uploader(shard).upload(() -> SharedView.of(engine), inherited);
             }
         }

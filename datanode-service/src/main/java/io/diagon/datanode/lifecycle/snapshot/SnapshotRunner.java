@@ -22,6 +22,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
 import io.diagon.membership.LeaderClient;
+import io.diagon.memory.CurrentUser;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.CommandResponse;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -190,7 +191,8 @@ public final class SnapshotRunner implements AutoCloseable {
                     && !Snapshots.isDone(index.getShards(copy.getShard()))
                     && progress.uploading.add(key)) {
                 try {
-                    uploads.execute(() -> upload(operation, repository, shard, progress));
+                    CurrentUser.inQueueOf(shard.index().getOwner(), uploads)
+                            .execute(() -> upload(operation, repository, shard, progress));
                 } catch (SearchException queueIsFull) {
                     progress.uploading.remove(key);
                 }

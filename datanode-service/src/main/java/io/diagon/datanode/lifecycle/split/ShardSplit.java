@@ -223,6 +223,7 @@ final class ShardSplit implements Runnable {
                 .current()
                 .indexByUuid(target.getUuid())
                 .ifPresent(index -> context.pool().run(() -> shard.engine().applyMapping(index.getMapping())));
+        context.pool().run(shard.engine()::requireMemory); // each operation is a tombstone in all other shards
         context.groups()
                 .of(shard, TIMEOUT_MILLIS)
                 .replicate(

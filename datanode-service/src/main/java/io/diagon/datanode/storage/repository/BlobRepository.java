@@ -214,8 +214,8 @@ public final class BlobRepository {
         return read(SNAPSHOTS + "/" + uuid, Snapshot.parser());
     }
 
-    /** Reads the metadata blob of the snapshot with this uuid on every call. Blocks. */
-    public SnapshotMetadata metadata(String uuid) {
+    /** Reads the metadata of the snapshot with this uuid on every call. They may be large, so callers take turns. */
+    public synchronized SnapshotMetadata metadata(String uuid) {
         return read(METADATA + "/" + uuid, SnapshotMetadata.parser());
     }
 
@@ -314,12 +314,15 @@ public final class BlobRepository {
         }
     }
 
-    /** Whoever can write to the repository decides on the size of a blob, also after it is decompressed. */
+    /**
+     * Whoever can write to the repository decides on the size of a blob, also after it is decompressed. The largest
+     * state of a master with the same heap fits.
+     */
     private static byte[] readMetadata(InputStream blob) throws IOException {
-        int limit = (int) Math.min(Runtime.getRuntime().maxMemory() / 16, 1 << 30);
+        int limit = (int) Math.min(Runtime.getRuntime().maxMemory() / 8, 1 << 30);
         byte[] content = blob.readNBytes(limit + 1);
         if (content.length > limit) {
-            throw new IOException("metadata take more than a sixteenth of the heap [" + limit + "] bytes");
+            throw new IOException("metadata take more than an eighth of the heap [" + limit + "] bytes");
         }
         return content;
     }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -28,6 +29,8 @@ public record Manifest(String name, ShardManifest content) {
 
     static final String SUFFIX = ".manifest";
 
+    private static final int LARGE_BYTES = 128 << 10;
+    private static final Object LARGE_READS = new Object();
     private static final Pattern NAME = Pattern.compile("(.+)#(\\d{1,18})\\+(\\d{1,9})");
 
     /** The place of a manifest and of its length in their blob. Fails with {@code REPOSITORY} for a malformed name. */
@@ -42,6 +45,16 @@ public record Manifest(String name, ShardManifest content) {
                 .setLocation(
                         BlobLocation.newBuilder().setBlob(place.group(1)).setOffset(Long.parseLong(place.group(2))))
                 .build();
+    }
+
+    /** Runs a read of this manifest. Those with a large definition of their index take turns in the process. */
+    public static <T> T inTurn(String name, Supplier<T> read) {
+        if (file(name).getBytes() < LARGE_BYTES) {
+            return read.get();
+        }
+        synchronized (LARGE_READS) {
+            return read.get();
+        }
     }
 
     /** The name of a local copy of {@link #file}. */

@@ -153,21 +153,26 @@ public final class ShardFiles {
         }
         ViewFile file = Manifest.file(name);
         String blob = file.getLocation().getBlob();
-        byte[] bytes =
-                read(blob, file.getLocation().getOffset(), file.getBytes()).toByteArray();
-        return repository.call(blob, _ -> parse(name, bytes));
+        return Manifest.inTurn(name, () -> {
+            byte[] bytes =
+                    read(blob, file.getLocation().getOffset(), file.getBytes()).toByteArray();
+            return repository.call(blob, _ -> parse(name, bytes));
+        });
     }
 
     /**
+     * Drops the definition of the index. Few bytes may hold a large one, so callers take turns.
+     *
      * @param bytes of {@link Manifest#file}
      * @throws IOException if they are damaged
      */
-    public Manifest parse(String name, byte[] bytes) throws IOException {
+    public synchronized Manifest parse(String name, byte[] bytes) throws IOException {
         int length = bytes.length - Integer.BYTES;
         if (length < 0 || ByteBuffer.wrap(bytes).getInt(length) != length) {
             throw new IOException("length of the manifest does not match");
         }
-        return located(name, BlobRepository.decode(name, Arrays.copyOf(bytes, length), ShardManifest.parser()));
+        return located(name, BlobRepository.decode(name, Arrays.copyOf(bytes, length), ShardManifest.parser()))
+                .withoutDefinition(0);
     }
 
     /** The manifest at the end of a listed blob; empty if it is damaged or gone. Fails if the repository does. */

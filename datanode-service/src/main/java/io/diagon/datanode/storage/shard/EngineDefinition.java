@@ -1,7 +1,5 @@
 package io.diagon.datanode.storage.shard;
 
-import io.diagon.analysis.TextCaller;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.IndexRevision;
 import io.diagon.memory.CurrentUser;
@@ -15,13 +13,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Passes the analysis and the mapping of the cluster state to the engine of a shard. New analyzers need the worker,
- * and large mappings take long. Another thread applies these, so the node goes on applying cluster states. Thread-safe.
+ * and mappings may take long. Another thread applies both, so the node goes on applying cluster states. Thread-safe.
  */
 final class EngineDefinition {
     private static final Logger LOG = LoggerFactory.getLogger(EngineDefinition.class);
-
-    /** Bounds the size of a definition times its shards. The engine compiles this much in tens of milliseconds. */
-    private static final int SMALL_INDEX_BYTES = 256 << 10;
 
     /** The owners of indices take turns. Each shard has one task at most. */
     private static final FairExecutor BACKGROUND = new FairExecutor(
@@ -56,73 +51,62 @@ final class EngineDefinition {
         if (!applying.tryAcquire()) {
             return;
         }
-        boolean needsWorker = false;
-        try {
-            var _ = TextCaller.withoutWaiting(() -> apply(open));
-        } catch (SearchException failure) {
-            needsWorker = failure.code() == ErrorCode.WORKER_THREAD_REQUIRED;
-            if (!needsWorker) {
-                throw failure;
-            }
-            CurrentUser.run(wanted.getOwner(), () -> BACKGROUND.execute(() -> applyInBackground(open)));
-        } finally {
-            if (!needsWorker) {
-                applying.release();
-            }
+        IndexMetadata next = wanted;
+        if (changesEngine(open, next)) {
+            CurrentUser.run(next.getOwner(), () -> BACKGROUND.execute(() -> applyInBackground(open)));
+        } else {
+            applyAndRelease(open, next);
         }
     }
 
     /** Precedes a replay, whose documents may need the mapping. So it throws if the worker fails. */
     void applyNow(OpenedShard open) {
         applying.acquireUninterruptibly();
-        applyAndRelease(open);
+        applyAndRelease(open, wanted);
     }
 
     private void applyInBackground(@Nullable OpenedShard open) {
         try {
-            applyAndRelease(open);
+            applyAndRelease(open, wanted);
         } catch (SearchException failure) {
             LOG.warn("a shard can not apply its mapping yet [{}]", wanted.getName(), failure);
         }
     }
 
-    private void applyAndRelease(@Nullable OpenedShard open) {
-        IndexMetadata last;
+    private void applyAndRelease(@Nullable OpenedShard open, IndexMetadata next) {
         try {
-            last = apply(open);
-
+            apply(open, next);
         } finally {
             applying.release();
         }
-        if (!last.equals(wanted)) {
+        if (!next.equals(wanted)) {
             applySoon(open);
         }
     }
 
-    private IndexMetadata apply(@Nullable OpenedShard open) {
-        IndexMetadata next = wanted;
-        long version = next.getMapping().getVersion();
+    private boolean changesEngine(@Nullable OpenedShard open, IndexMetadata next) {
+        return open != null
+                && !lifecycle.state().isClosedOrFailed()
+                && (next.getMapping().getVersion() > lifecycle.mappingVersion()
+                        || !ShardSettings.haveSameEngineMapping(next, applied));
+    }
+
+    private void apply(@Nullable OpenedShard open, IndexMetadata next) {
         boolean isClosed = lifecycle.state().isClosedOrFailed();
         if (isClosed || next.getAnalysis().equals(appliedAnalysis)) {
             appliedAnalysis = next.getAnalysis(); // no shard keeps a copy from an old state
         }
-        if (open != null
-                && !isClosed
-                && (version > lifecycle.mappingVersion() || !ShardSettings.haveSameEngineMapping(next, applied))) {
-            if ((long) next.getSerializedSize() * next.getNumberOfShards() > SMALL_INDEX_BYTES) {
-                TextCaller.requireMayWait();
-            }
+        if (open != null && changesEngine(open, next)) {
             if (!next.getAnalysis().equals(appliedAnalysis)) {
                 open.engine().applyAnalysis(next.getAnalysis()); // first, because the mapping may need it
                 appliedAnalysis = next.getAnalysis();
             }
             open.engine().applyMapping(ShardSettings.engineMapping(next));
-            lifecycle.mappingApplied(version);
+            lifecycle.mappingApplied(next.getMapping().getVersion());
         }
         if (open != null || isClosed) {
             applied = next;
         }
         lifecycle.revisionApplied(IndexRevision.of(next));
-        return next;
     }
 }

@@ -157,6 +157,11 @@ public final class IndexShard {
         writeLock.unlock();
     }
 
+    /** The version of the mapping that the engine has; -1 before it is open. */
+    public long mappingVersion() {
+        return lifecycle.mappingVersion();
+    }
+
     /**
      * @param revision an {@link IndexRevision} to wait for too
      * @throws SearchException PROCESS_CLUSTER_EVENT_TIMEOUT if the engine does not have this version of the mapping in

@@ -56,8 +56,15 @@ class QueryPhaseTest {
 
     private final ScriptPool scripts =
             new ScriptPool(WorkerPool.sandboxed("script", 1, 10, new Ledger()), new Scripts(_ -> ClusterState.UNKNOWN));
-    private final QueryPhase phase =
-            new QueryPhase(shards, pool, scripts, shortTasks, readers, new RequestCache(1 << 20), ShardObserver.NONE);
+    private final QueryPhase phase = new QueryPhase(
+            () -> ClusterState.UNKNOWN,
+            shards,
+            pool,
+            scripts,
+            shortTasks,
+            readers,
+            new RequestCache(1 << 20),
+            ShardObserver.NONE);
 
     @BeforeEach
     void openShard() {
@@ -84,6 +91,20 @@ class QueryPhaseTest {
         assertThat(engine.searches()).isEqualTo(1);
         engine.release();
         assertThat(blocking.get().hasResponse()).isTrue();
+    }
+
+    @Test
+    void cancelledSearchLeavesTheQueue() throws Exception {
+        var _ = blockTheOnlyThread();
+        Cancellation cancellation = new Cancellation();
+        var response = phase.query(request(10, 1).build(), System.nanoTime(), cancellation, memory());
+
+        cancellation.cancel();
+        phase.failExpired();
+
+        assertThat(pool.queued()).isZero();
+        assertThat(ErrorCode.of(response.get().getResults(0).getFailure().getCode()))
+                .isEqualTo(ErrorCode.TASK_CANCELLED);
     }
 
     @Test
@@ -128,7 +149,14 @@ class QueryPhaseTest {
             }
             engine.block();
             var response = new QueryPhase(
-                            shards, wide, scripts, shortTasks, readers, new RequestCache(0), ShardObserver.NONE)
+                            () -> ClusterState.UNKNOWN,
+                            shards,
+                            wide,
+                            scripts,
+                            shortTasks,
+                            readers,
+                            new RequestCache(0),
+                            ShardObserver.NONE)
                     .query(request.build(), System.nanoTime(), new Cancellation(), memory());
             engine.release();
             assertThat(response.join().getResultsList()).hasSize(1000).allMatch(ShardResult::hasResponse);

@@ -1,11 +1,7 @@
-package io.diagon.datanode.api.rpc;
+package io.diagon.memory;
 
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
-import io.diagon.memory.HeapGuard;
-import io.diagon.memory.LargeMessages;
-import io.diagon.memory.RequestBreaker;
-import io.diagon.memory.RequestMemory;
 import io.grpc.BindableService;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -31,6 +27,13 @@ public final class LargeRequests {
      */
     public static BindableService charged(BindableService service, RequestBreaker breaker) {
         return changed(service, method -> charged(method, breaker));
+    }
+
+    /** The same for one method of the service. */
+    public static BindableService charged(
+            BindableService service, MethodDescriptor<?, ?> only, RequestBreaker breaker) {
+        return changed(
+                service, method -> method.getMethodDescriptor().equals(only) ? charged(method, breaker) : method);
     }
 
     /** For the requests of primaries. They wait for room, because a refusal would fail the copy. */
