@@ -70,13 +70,13 @@ groups:
           description: Node {{ $labels.node }} of cluster {{ $labels.cluster }} uses {{ $value | humanizePercentage }} of its container's memory limit. At the limit, the kernel kills the process.
           runbook_url: https://diagon.io/docs/guides/runbooks/DiagonContainerMemoryFull.md
       - alert: DiagonMemoryMaps
-        expr: max by (cluster, namespace, node) (diagon_process_memory_maps / diagon_process_memory_maps_limit) > 0.8
+        expr: max by (cluster, namespace, node) (diagon_process_memory_maps / diagon_process_memory_maps_limit) > 0.5
         for: 10m
         labels:
           severity: warning
         annotations:
           summary: A process is close to the limit of memory maps
-          description: Node {{ $labels.node }} of cluster {{ $labels.cluster }} uses {{ $value | humanizePercentage }} of vm.max_map_count. At the limit, it cannot open new segments.
+          description: Node {{ $labels.node }} of cluster {{ $labels.cluster }} uses {{ $value | humanizePercentage }} of vm.max_map_count. Indices with many segments will refuse writes.
           runbook_url: https://diagon.io/docs/guides/runbooks/DiagonMemoryMaps.md
       - alert: DiagonRecoveryStuck
         expr: |-

@@ -204,7 +204,7 @@ tests:
               node: data-0
             exp_annotations:
               summary: A process is close to the limit of memory maps
-              description: Node data-0 of cluster bad uses 91.56% of vm.max_map_count. At the limit, it cannot open new segments.
+              description: Node data-0 of cluster bad uses 91.56% of vm.max_map_count. Indices with many segments will refuse writes.
               runbook_url: https://diagon.io/docs/guides/runbooks/DiagonMemoryMaps.md
   - name: DiagonRecoveryStuck
     interval: 1m

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 #include <array>
+#include <fstream>
 #include <map>
 #include <mutex>
 #include <new>
@@ -14,8 +15,15 @@ namespace {
 std::atomic<uint64_t> used[kMemoryCategories];
 std::atomic<uint64_t> memory_limit{0};
 
+uint64_t max_maps_of_kernel() {
+  uint64_t count = 0;
+  return std::ifstream("/proc/sys/vm/max_map_count") >> count ? count : 65'530;
+}
+std::atomic<uint64_t> maps{0};
+std::atomic<uint64_t> maps_limit{max_maps_of_kernel() / 10 * 9};
+
 struct OwningGroup {
-  std::atomic<uint64_t> bytes{0};
+  MemoryOwner::Held held{};
   std::array<MemoryOwner, 256> indices;  // by the hash of their name, so a deleted index leaves nothing
 };
 std::mutex owners_mutex;
@@ -40,39 +48,61 @@ uint64_t limit() noexcept { return memory_limit.load(std::memory_order_relaxed);
 
 bool write_buffers_are_full() noexcept { return limit() != 0 && bytes(MemoryCategory::kWriteBuffers) > limit() / 4; }
 
+void set_max_maps(uint64_t count) noexcept { maps_limit = count; }
+uint64_t max_maps() noexcept { return maps_limit.load(std::memory_order_relaxed); }
+
 }  // namespace native_memory
 
 MemoryOwner& MemoryOwner::of(int64_t group, std::string_view index) {
   const std::lock_guard lock(owners_mutex);
-  auto& [bytes, indices] = owning_groups[group];
+  auto& [held, indices] = owning_groups[group];
   MemoryOwner& owner = indices[std::hash<std::string_view>()(index) % indices.size()];
-  if (owner.of_group_ == nullptr) owner.of_group_ = &bytes;
+  if (owner.of_group_ == nullptr) owner.of_group_ = &held;
   return owner;
 }
 
 uint64_t MemoryOwner::bytes_of(int64_t group) noexcept {
   const std::lock_guard lock(owners_mutex);
   const auto found = owning_groups.find(group);
-  return found == owning_groups.end() ? 0 : found->second.bytes.load();
+  return found == owning_groups.end() ? 0 : found->second.held[kBytes].load();
 }
 
 void MemoryOwner::admit(MemoryCategory category, uint64_t wanted) const {
-  const uint64_t limit = native_memory::limit();
-  const uint64_t left_by_index = (bytes_ + wanted) / (category == MemoryCategory::kOrdinals ? 2 : 4);
-  const uint64_t needed = (*of_group_ + wanted + left_by_index) / 4 * 5;
-  if (limit == 0 || native_memory::total() + needed <= limit) return;
+  admit(kBytes, wanted, category == MemoryCategory::kOrdinals ? 2 : 4);
+  if (category == MemoryCategory::kWriteBuffers) admit(kMaps, 0, 4);
+}
+
+void MemoryOwner::admit(Resource resource, uint64_t wanted, uint64_t factor_of_index) const {
+  const uint64_t limit = resource == kBytes ? native_memory::limit() : native_memory::max_maps();
+  const uint64_t total = resource == kBytes ? native_memory::total() : maps.load();
+  const uint64_t left_by_index = (held_[resource] + wanted) / factor_of_index;
+  const uint64_t needed = ((*of_group_)[resource] + wanted + left_by_index) / 4 * 5;
+  if (limit == 0 || total + needed <= limit) return;
   // Replicas and replays can take a group above its share. Only that group is refused for it.
   uint64_t others = 0;
   const std::lock_guard lock(owners_mutex);
   for (const auto& [key, group] : owning_groups) {
-    if (&group.bytes != of_group_) others += std::min(group.bytes.load(), limit / 5 * 4);
+    if (&group.held != of_group_) others += std::min(group.held[resource].load(), limit / 5 * 4);
   }
   if (others + needed > limit) throw std::bad_alloc();
 }
 
-void MemoryOwner::add(uint64_t bytes) noexcept {
-  bytes_.fetch_add(bytes, std::memory_order_relaxed);
-  of_group_->fetch_add(bytes, std::memory_order_relaxed);
+void MemoryOwner::add(Resource resource, uint64_t amount) noexcept {
+  held_[resource].fetch_add(amount, std::memory_order_relaxed);
+  (*of_group_)[resource].fetch_add(amount, std::memory_order_relaxed);
+}
+
+TrackedMap::TrackedMap() {
+  if (maps++ >= native_memory::max_maps()) {
+    --maps;
+    throw std::bad_alloc();
+  }
+  if (owner_ != nullptr) owner_->add(MemoryOwner::kMaps, 1);
+}
+
+TrackedMap::~TrackedMap() {
+  --maps;
+  if (owner_ != nullptr) owner_->add(MemoryOwner::kMaps, -uint64_t{1});
 }
 
 void TrackedMemory::set(uint64_t bytes) {
@@ -83,7 +113,7 @@ void TrackedMemory::set(uint64_t bytes) {
   }
   if (owner_ != nullptr && bytes > bytes_ && AllocationGuard::is_in_request()) owner_->admit(category_, bytes - bytes_);
   // If the object shrinks, the difference wraps around, and adding it subtracts.
-  if (owner_ != nullptr) owner_->add(bytes - bytes_);
+  if (owner_ != nullptr) owner_->add(MemoryOwner::kBytes, bytes - bytes_);
   used[static_cast<uint32_t>(category_)].fetch_add(bytes - bytes_, std::memory_order_relaxed);
   bytes_ = bytes;
 }

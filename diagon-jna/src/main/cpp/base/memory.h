@@ -1,5 +1,6 @@
 #pragma once
 
+#include <array>
 #include <atomic>
 #include <cstdint>
 #include <string_view>
@@ -20,12 +21,18 @@ void set_limit(uint64_t bytes) noexcept;
 uint64_t limit() noexcept;
 // Returns whether buffered documents use more than a quarter of the limit.
 bool write_buffers_are_full() noexcept;
+// Of mapped files. The default is nine tenths of vm.max_map_count: the JVM ends if it cannot map a stack or its heap.
+void set_max_maps(uint64_t count) noexcept;
+uint64_t max_maps() noexcept;
 }  // namespace native_memory
 
 // An index, as a part of the workload group or user that owns it. It pays for the memory that its shards keep between
-// calls: kWriteBuffers, kOrdinals and kShards. Thread-safe, and never destroyed.
+// calls: kWriteBuffers, kOrdinals and kShards. It also pays for their mapped files. Thread-safe, and never destroyed.
 class MemoryOwner {
  public:
+  enum Resource { kBytes, kMaps };
+  using Held = std::array<std::atomic<uint64_t>, 2>;  // by Resource
+
   static MemoryOwner& of(int64_t group, std::string_view index);
   static uint64_t bytes_of(int64_t group) noexcept;
   // Of the shard on which this thread works, or null.
@@ -33,13 +40,28 @@ class MemoryOwner {
 
   // Throws std::bad_alloc if the group would hold more than four times what all shards leave of the limit, or the index
   // four times what is left to its group. For kOrdinals the index gets only twice, so that readers stop no writes.
+  // For kWriteBuffers the same rule applies to the mapped files, because a buffer becomes one.
   void admit(MemoryCategory category, uint64_t wanted) const;
   // A negative difference wraps around.
-  void add(uint64_t bytes) noexcept;
+  void add(Resource resource, uint64_t amount) noexcept;
 
  private:
-  std::atomic<uint64_t> bytes_{0};
-  std::atomic<uint64_t>* of_group_ = nullptr;
+  void admit(Resource resource, uint64_t wanted, uint64_t factor_of_index) const;
+
+  Held held_{};
+  Held* of_group_ = nullptr;
+};
+
+// Counts one mapped file for the process and the current MemoryOwner. Throws std::bad_alloc above max_maps.
+class TrackedMap {
+ public:
+  TrackedMap();
+  ~TrackedMap();
+  TrackedMap(const TrackedMap&) = delete;
+  TrackedMap& operator=(const TrackedMap&) = delete;
+
+ private:
+  MemoryOwner* const owner_ = MemoryOwner::current;
 };
 
 // The tracked memory of one object. The destructor gives it back. Not thread-safe.

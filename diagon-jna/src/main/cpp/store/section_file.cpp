@@ -11,6 +11,7 @@
 #include <cerrno>
 #include <cstring>
 
+#include "base/allocation_guard.h"
 #include "store/cached_file.h"
 
 namespace diagon {
@@ -166,7 +167,12 @@ std::shared_ptr<const SectionFile> SectionFile::map_remote(const std::shared_ptr
 }
 
 std::shared_ptr<const SectionFile> SectionFile::map_written(const std::string& path, const std::string& what) {
-  return map(path, what, true, nullptr);
+  try {
+    return map(path, what, true, nullptr);
+  } catch (const std::bad_alloc&) {
+    ::unlink(path.c_str());  // the writer still has the content, and writes a new file at its next attempt
+    throw Error(ErrorCode::kCircuitBreaking, kMemoryExhausted);
+  }
 }
 
 std::shared_ptr<const SectionFile> SectionFile::of_bytes(std::string bytes, const std::string& what, bool is_trusted) {
@@ -179,6 +185,8 @@ std::shared_ptr<const SectionFile> SectionFile::of_bytes(std::string bytes, cons
 
 std::shared_ptr<const SectionFile> SectionFile::map(const std::string& path, const std::string& what, bool is_trusted,
                                                     std::unique_ptr<CachedFile> remote) {
+  std::shared_ptr<SectionFile> file(new SectionFile);
+  file->tracked_map_.emplace();
   int descriptor = ::open(path.c_str(), O_RDONLY | O_CLOEXEC);
   if (descriptor < 0)
     throw Error(errno == ENOENT ? ErrorCode::kCorruptIndex : ErrorCode::kIo,
@@ -194,7 +202,6 @@ std::shared_ptr<const SectionFile> SectionFile::map(const std::string& path, con
   if (has_status && status.st_size == 0) fail_corrupt("file is empty [" + path + "]");
   // The process may be out of mappings or of address space. That says nothing about the file.
   if (mapping == MAP_FAILED) throw Error(ErrorCode::kIo, "cannot map file [" + path + "]: " + std::strerror(error));
-  std::shared_ptr<SectionFile> file(new SectionFile);
   file->mapping_ = mapping;
   file->bytes_ = {static_cast<const char*>(mapping), static_cast<size_t>(status.st_size)};
   file->remote_ = std::move(remote);
@@ -248,8 +255,7 @@ void SectionFile::read_directory(std::string_view directory) {
     directory.remove_prefix(kEntryBytes + name.size());
   }
   std::ranges::sort(sections_, {}, &Entry::name);
-  // A mapped file takes page tables, and one of the 65,530 areas that a process may have by default.
-  constexpr size_t kMappingBytes = 8 << 10;
+  constexpr size_t kMappingBytes = 8 << 10;  // of page tables
   held_.set(sections_.capacity() * sizeof(Entry) + (mapping_ != nullptr ? kMappingBytes : 0));
 }
 

@@ -4,6 +4,7 @@
 #include <cstddef>
 #include <cstdint>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -218,6 +219,7 @@ class SectionFile {
   std::string what_;
   std::string owned_;
   void* mapping_ = nullptr;
+  std::optional<TrackedMap> tracked_map_;
   std::string_view bytes_;
   size_t body_size_ = 0;  // of the sections and the directory
   uint64_t head_bytes_ = 0;

@@ -5,6 +5,7 @@
 #include <unistd.h>
 
 #include <fstream>
+#include <list>
 #include <thread>
 
 #include "abi/arguments.h"
@@ -93,6 +94,36 @@ TEST_F(MemoryTest, BufferedDocumentsAreWrittenWhenTheyUseAQuarterOfTheLimit) {
   EXPECT_EQ(shard.stats().buffer_docs(), 0u);
   EXPECT_EQ(native_memory::bytes(MemoryCategory::kWriteBuffers), 0u);
   EXPECT_GT(shard.stats().docs(), 0u);
+}
+
+TEST_F(MemoryTest, AnOwnerWithoutMergesLeavesMapsToOthers) {
+  TemporaryDirectory own, other;
+  const auto fill = [](Shard& shard, int64_t group) {  // returns the number of segments at the first refusal
+    MemoryOwner::current = &MemoryOwner::of(group, "index");
+    for (int segments = 0; segments < 100; ++segments) {
+      v1::WriteBatch batch;
+      batch.add_operations()->set_id(std::to_string(segments));
+      batch.mutable_operations(0)->set_source("{}");
+      try {
+        shard.write(batch);
+      } catch (const std::bad_alloc&) {
+        return segments;
+      }
+      shard.refresh();
+    }
+    return 100;
+  };
+  const uint64_t max_maps = native_memory::max_maps();
+  native_memory::set_max_maps(100);
+  {
+    Shard first(own.path(), v1::ShardConfig()), second(other.path(), v1::ShardConfig());
+    EXPECT_NEAR(fill(first, 1), 64, 4);
+    EXPECT_NEAR(fill(second, 2), 22, 4);
+    std::list<TrackedMap> rest;
+    EXPECT_THROW(while (rest.size() < 20) rest.emplace_back(), std::bad_alloc);
+  }
+  MemoryOwner::current = nullptr;
+  native_memory::set_max_maps(max_maps);
 }
 
 #ifndef DIAGON_SANITIZED
