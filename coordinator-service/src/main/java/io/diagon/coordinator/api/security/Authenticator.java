@@ -368,6 +368,7 @@ public final class Authenticator implements AutoCloseable {
         return clock.getAsLong() + RECHECK.toMillis();
     }
 
+    @SuppressWarnings("FutureReturnValueIgnored") // thenCompose returns the inner future
     private CompletableFuture<Identity> byJwt(Logins current, String token, String address) {
         return cached(
                 current,
