@@ -70,9 +70,9 @@ const FieldDef* metadata_field(const std::string& name) {
 }  // namespace
 
 const FieldDef* QueryContext::field(const std::string& name) const {
+  if (auto known = request_fields.find(name); known != request_fields.end()) return known->second.get();
   if (const FieldDef* found = schema().find(name)) return found;
   if (const FieldDef* found = metadata_field(name)) return found;
-  if (auto known = request_fields.find(name); known != request_fields.end()) return known->second.get();
   auto found = schema().find_in_flat_object(name);
   const bool is_strict =
       unmapped != UnmappedFields::kMatchNothing ||

@@ -107,7 +107,7 @@ void InnerHitsCollector::result(uint32_t owner, uint32_t skip, v1::FetchedHits& 
   if (hits_.size() == 0) return;
   if (reports_scores_) hits.set_max_score(counts_[owner].max_score);
   std::vector<FieldDoc> best = top_.top_docs(owner);
-  if (!rescorers_.empty()) {
+  if (!rescorers_.empty() && !best.empty()) {
     rescore(best);
     hits.set_max_score(best.front().score);
   }

@@ -3,6 +3,7 @@
 #include <memory>
 #include <vector>
 
+#include "base/depth_guard.h"
 #include "geo/origin.h"
 #include "geo/shape.h"
 #include "query/clauses/clauses.h"
@@ -131,6 +132,7 @@ WeightPtr points_in_shape_weight(Compiler& compiler, const FieldDef& field, cons
     case v1::Geometry::LINESTRING: fail("linestring"); break;
     case v1::Geometry::MULTILINESTRING: fail("multilinestring"); break;
     case v1::Geometry::GEOMETRYCOLLECTION: {
+      const DepthGuard guard("the shape");
       BoolClauses all;
       for (const v1::Geometry& each : shape.geometries())
         all.filter.push_back(points_in_shape_weight(compiler, field, each));

@@ -1,6 +1,7 @@
 #include <map>
 #include <set>
 
+#include "base/depth_guard.h"
 #include "query/clauses/clauses.h"
 #include "query/positions/query.h"
 #include "query/script/derived_field.h"
@@ -57,6 +58,7 @@ class SpanCompiler {
   }
 
   Span compile(const v1::SpanQuery& query) {
+    const DepthGuard guard("the query");
     switch (query.type()) {
       case v1::SpanQuery::TERM: return term(clause(query, 0).term());
       case v1::SpanQuery::MULTI: return multi(clause(query, 0));

@@ -284,7 +284,7 @@ void Program::read_lengths(Step& step) {
   const StepValues& texts = evaluate(step.operands[0]);
   step.out->nulls = texts.nulls;
   const Column* of = column(step.operands[0]);
-  if (of == nullptr) return;
+  if (of == nullptr || of->terms.size() == 0) return;  // a null row has the ordinal 0
   const auto& lengths = static_cast<const TermLengths&>(of->index(ColumnIndex::kTermLengths, TermLengths::create));
   for (size_t i = 0; i < docs_.size(); ++i) step.out->values[i] = lengths.by_ordinal[texts.values[i]];
 }

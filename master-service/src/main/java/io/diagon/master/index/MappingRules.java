@@ -165,6 +165,7 @@ public final class MappingRules {
     private void add(String path, FieldMapping field, boolean mayHaveDots) {
         if (field.getName().isEmpty()
                 || field.getName().endsWith(".")
+                || path.startsWith("..") // requests give such names to the results of scripts
                 || (!mayHaveDots && field.getName().indexOf('.') >= 0)) {
             throw parsingError("Invalid field name [" + field.getName() + "]");
         }

@@ -94,6 +94,12 @@ class OddSourceTest extends SharedClusterTest {
     }
 
     @Test
+    void noFieldTakesTheNameOfAScriptsResults() {
+        assertBadRequest("PUT", "/reserved", """
+            {"mappings": {"disable_objects": true, "properties": {"..script0": {"type": "keyword"}}}}""", "Invalid");
+    }
+
+    @Test
     void percolatedDocumentsGiveANameNoSecondType() {
         rest.put("/two-types", """
             {"mappings": {"disable_objects": true, "properties": {"q": {"type": "percolator"}},
