@@ -154,7 +154,8 @@ TEST_F(MemoryTest, ADocumentThatItsMappingMultipliesFailsAlone) {
   AllocationGuard::set_process_limit(1);
   const v1::WriteBatchResult written = shard.write(batch);
   EXPECT_EQ(written.results(0).failure().code(), static_cast<int32_t>(ErrorCode::kCircuitBreaking));
-  EXPECT_EQ(written.results(1).outcome(), v1::WriteResult::CREATED);
+  batch.mutable_operations()->DeleteSubrange(0, 1);  // a full process ends the call, and the host sends the rest
+  EXPECT_EQ(shard.write(batch).results(0).outcome(), v1::WriteResult::CREATED);
 }
 
 TEST_F(MemoryTest, AnAcknowledgedDocumentThatDoesNotFitFailsItsBatch) {
@@ -165,7 +166,12 @@ TEST_F(MemoryTest, AnAcknowledgedDocumentThatDoesNotFitFailsItsBatch) {
   batch.add_operations()->set_id("a");
   batch.mutable_operations(0)->set_source("{\"text\":\"" + std::string(20'000'000, 'x') + "\"}");
   AllocationGuard::set_process_limit(1);
-  EXPECT_THROW(shard.write(batch), std::bad_alloc);
+  try {
+    shard.write(batch);
+    FAIL();
+  } catch (const Error& error) {
+    EXPECT_EQ(error.code(), ErrorCode::kCircuitBreaking);
+  }
 }
 
 v1::WriteBatch batch_of(const std::string& source, int count = 1, const std::string& id_prefix = "") {
