@@ -6,6 +6,7 @@ import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.turbo.TurboFilter;
 import ch.qos.logback.core.spi.FilterReply;
 import com.google.protobuf.ByteString;
+import com.google.protobuf.MessageLite;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Iterator;
@@ -62,7 +63,7 @@ public final class LogValues extends TurboFilter {
         return FilterReply.DENY;
     }
 
-    /** The argument as a log shows it. Only the shown part of texts, bytes and collections is copied. */
+    /** The value as a log or an error shows it. Of a large one, only the shown part is copied. */
     public static String text(@Nullable Object value) {
         CharSequence start =
                 switch (value) {
@@ -72,6 +73,8 @@ public final class LogValues extends TurboFilter {
                         bytes.size() <= MAX_LENGTH
                                 ? bytes.toStringUtf8()
                                 : bytes.substring(0, MAX_LENGTH).toStringUtf8() + CUT;
+                    case MessageLite message
+                    when message.getSerializedSize() > MAX_LENGTH -> message.getSerializedSize() + " bytes";
                     case Object[] values -> text(Arrays.asList(values));
                     case Collection<?> values -> {
                         StringJoiner first = new StringJoiner(", ", "[", "]");

@@ -29,6 +29,7 @@ final class JoinRelations {
         List<String> conflicts = field.getRelationsList().stream()
                 .flatMap(relation -> relation.getChildrenList().stream())
                 .filter(child -> !known.add(child))
+                .limit(MAX_CONFLICTS)
                 .map(child -> "[" + child + "] cannot have multiple parents")
                 .toList();
         if (!conflicts.isEmpty()) {
@@ -64,6 +65,7 @@ final class JoinRelations {
             }
             children.stream()
                     .filter(before::containsKey)
+                    .limit(MAX_CONFLICTS)
                     .forEach(child -> conflicts.add("cannot create child [" + child + "] from an existing parent"));
         });
         if (!conflicts.isEmpty()) {

@@ -9,6 +9,7 @@ import io.diagon.cluster.CanonicalFields;
 import io.diagon.error.SearchException;
 import io.diagon.index.FieldParameter;
 import io.diagon.index.FieldTypes;
+import io.diagon.logging.LogValues;
 import io.diagon.memory.RequestScope;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
@@ -251,11 +252,11 @@ public final class MappingMerge {
 
     private static SearchException cannotUpdate(String mapper, String parameter, Object from, Object to) {
         return invalid("Mapper for [" + mapper + "] conflicts with existing mapper:\n\tCannot update parameter ["
-                + parameter + "] from [" + from + "] to [" + to + "]");
+                + parameter + "] from [" + LogValues.text(from) + "] to [" + LogValues.text(to) + "]");
     }
 
     private static String text(Message mapping, FieldDescriptor parameter) {
-        String text = String.valueOf(mapping.getField(parameter)).strip();
+        String text = LogValues.text(mapping.getField(parameter)).strip();
         return text.isEmpty() ? "default" : text;
     }
 

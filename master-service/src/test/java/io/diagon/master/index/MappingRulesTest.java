@@ -104,6 +104,17 @@ class MappingRulesTest {
         return field;
     }
 
+    @Test
+    void aConflictPrintsNoLargeValue() {
+        FieldMapping.Builder field = field("a", FieldType.KEYWORD).toBuilder();
+        IndexMapping known = IndexMapping.newBuilder().addProperties(field).build();
+        field.getNullValueBuilder().setStringValue("ä".repeat(100_000));
+        IndexMapping update = IndexMapping.newBuilder().addProperties(field).build();
+
+        assertThatThrownBy(() -> MappingMerge.merge(known, update, false, Map.of()))
+                .hasMessageEndingWith(" bytes]");
+    }
+
     @ParameterizedTest
     @CsvSource({"term_vector, yes", "similarity, boolean"})
     void anUpdateCannotChangeHowAFieldIsIndexed(String parameter, String value) {
