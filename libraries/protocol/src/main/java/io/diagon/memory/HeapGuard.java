@@ -38,7 +38,10 @@ public final class HeapGuard {
     /** After the last collection, with the bytes that it has allowed. */
     private long liveBytes;
 
+    private boolean wasFull;
     private long nextNanos = System.nanoTime();
+    /** Whether a collection has found the heap full, and one caller waits for the next. */
+    private volatile boolean refusesAtOnce;
 
     HeapGuard(long maxBytes, LongSupplier usedBytes, LongSupplier oldBytes, Runnable collect) {
         this.maxBytes = maxBytes;
@@ -94,21 +97,28 @@ public final class HeapGuard {
 
     /**
      * Only a collection tells garbage from live objects. The JVM would soon need one too. Callers that wait together
-     * share it, and collections take half of the time at most.
+     * share it, and collections take half of the time at most. In a full heap only one caller waits, because each one
+     * holds its request meanwhile.
      */
     boolean hasRoom(long bytes) {
         if (usedBytes.getAsLong() + bytes <= COLLECT_SHARE * maxBytes
                 || oldBytes.getAsLong() + bytes <= OLD_SHARE * maxBytes) {
             return true;
         }
+        if (refusesAtOnce) {
+            return false;
+        }
         long seen = collections.get();
         synchronized (this) {
             if (collections.get() == seen) {
+                refusesAtOnce = wasFull;
                 Uninterruptibles.sleepUninterruptibly(Duration.ofNanos(nextNanos - System.nanoTime()));
                 long start = System.nanoTime();
                 collect.run();
                 liveBytes = usedBytes.getAsLong();
                 nextNanos = 2 * System.nanoTime() - start;
+                wasFull = liveBytes > REFUSE_SHARE * maxBytes;
+                refusesAtOnce = false;
                 collections.incrementAndGet();
             }
             boolean fits = liveBytes + bytes <= REFUSE_SHARE * maxBytes;

@@ -2,6 +2,8 @@ package io.diagon.memory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
 /** The heap has 100 bytes. */
@@ -10,8 +12,10 @@ class HeapGuardTest {
     private long garbage;
     private long young;
     private int collections;
+    private Runnable meanwhile = () -> {};
     private final HeapGuard guard = new HeapGuard(100, () -> live + garbage + young, () -> live + garbage, () -> {
         collections++;
+        meanwhile.run();
         garbage = 0;
         young = 0;
     });
@@ -22,6 +26,18 @@ class HeapGuardTest {
         young = 60;
         assertThat(guard.hasRoom(10)).isTrue();
         assertThat(collections).isZero();
+    }
+
+    @Test
+    void inAFullHeapOnlyOneCallerWaits() {
+        live = 90;
+        assertThat(guard.hasRoom(1)).isFalse();
+        meanwhile = () -> assertThat(CompletableFuture.supplyAsync(() -> guard.hasRoom(1)))
+                .succeedsWithin(Duration.ofMinutes(1))
+                .isEqualTo(false);
+
+        assertThat(guard.hasRoom(1)).isFalse();
+        assertThat(collections).isEqualTo(2);
     }
 
     @Test

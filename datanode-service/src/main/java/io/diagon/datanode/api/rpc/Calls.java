@@ -1,10 +1,11 @@
 package io.diagon.datanode.api.rpc;
 
-import com.google.protobuf.MessageLite;
+import com.google.protobuf.Message;
 import io.diagon.datanode.base.admission.ResponseMemory;
 import io.diagon.engine.Cancellation;
 import io.diagon.error.GrpcFailures;
 import io.diagon.memory.CurrentUser;
+import io.diagon.memory.MessageHeap;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.protocol.node.NodeResponse;
 import io.diagon.protocol.node.ShardResult;
@@ -25,7 +26,7 @@ final class Calls {
     private static final Logger LOG = LoggerFactory.getLogger(Calls.class);
 
     /** The length of the queues bounds the memory of smaller requests. */
-    private static final int MIN_CHARGED_BYTES = 8 << 10;
+    private static final int MIN_CHARGED_BYTES = 2 << 10;
 
     /** Smaller responses seldom wait, and release their memory at once. */
     private static final int MIN_WAITING_BYTES = 64 << 10;
@@ -56,7 +57,7 @@ final class Calls {
     static <T> void answerLater(
             StreamObserver<T> observer,
             RequestBreaker breaker,
-            MessageLite request,
+            Message request,
             String user,
             Function<ResponseMemory, CompletableFuture<T>> work) {
         Context call = Context.current();
@@ -64,7 +65,8 @@ final class Calls {
         try {
             if (request.getSerializedSize() >= MIN_CHARGED_BYTES) {
                 // The engine passes scripts and texts of the request back to Java, as bytes and as strings.
-                memory.add(3L * request.getSerializedSize(), "<transport_request>");
+                memory.add(request.getSerializedSize(), "<transport_request>");
+                MessageHeap.charge(request, memory::add, "<transport_request>");
             }
 
             var _ = CurrentUser.call(user, () -> work.apply(memory)).whenComplete((response, failure) -> {
@@ -101,7 +103,7 @@ final class Calls {
     static void answerShards(
             StreamObserver<NodeResponse> observer,
             RequestBreaker breaker,
-            MessageLite request,
+            Message request,
             String user,
             Function<ResponseMemory, List<CompletableFuture<ShardResult>>> work) {
         answerLater(observer, breaker, request, user, memory -> {

@@ -221,7 +221,7 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
                 ? shards.get(request.getShard()).engine().analyze(request.getRequest())
                 : engines.analyze(request.getRequest());
         Calls.answerLater(observer, breaker, request, request.getUser(), memory -> {
-            memory.add(2 * MessageHeap.of(request), "<analyze>"); // the engine may pass the texts back
+            memory.add(MessageHeap.of(request), "<analyze>"); // the engine may pass the texts back
             return CompletableFuture.completedFuture(
                     pools.analyze().call(() -> memory.read("<analyze>", AnalyzeResponse::getSerializedSize, tokens)));
         });
@@ -229,8 +229,7 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
 
     @Override
     public void checkDefinition(CheckDefinitionRequest request, StreamObserver<CheckDefinitionResponse> observer) {
-        Calls.answerLater(observer, breaker, request, request.getUser(), memory -> {
-            memory.add(MessageHeap.of(request), "<definition>"); // it may wait for longer than the master does
+        Calls.answerLater(observer, breaker, request, request.getUser(), _ -> {
             pools.analyze().run(() -> ShardSettings.check(request, engines));
             return CompletableFuture.completedFuture(CheckDefinitionResponse.getDefaultInstance());
         });

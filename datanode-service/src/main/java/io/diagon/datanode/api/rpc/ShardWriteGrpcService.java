@@ -5,6 +5,7 @@ import io.diagon.datanode.api.write.PrimaryWriter;
 import io.diagon.datanode.api.write.ShardReader;
 import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
+import io.diagon.memory.MessageHeap;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.node.NodeBulkRequest;
@@ -16,6 +17,7 @@ import io.diagon.protocol.node.ShardBulk;
 import io.diagon.protocol.node.ShardBulkResult;
 import io.diagon.protocol.node.ShardResult;
 import io.diagon.protocol.node.ShardWriteServiceGrpc;
+import io.diagon.protocol.write.WriteOperation;
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import java.util.ArrayList;
@@ -67,7 +69,7 @@ public final class ShardWriteGrpcService extends ShardWriteServiceGrpc.ShardWrit
         try {
             memory.add(
                     request.getShardsList().stream()
-                            .mapToLong(bulk -> PrimaryWriter.heapBytes(bulk) + Calls.THREAD_BYTES)
+                            .mapToLong(bulk -> PrimaryWriter.heapBytes(bulk) + heapOfUpdates(bulk) + Calls.THREAD_BYTES)
                             .sum(),
                     "<bulk>");
         } catch (SearchException refused) {
@@ -88,6 +90,17 @@ public final class ShardWriteGrpcService extends ShardWriteServiceGrpc.ShardWrit
         return request.getShardsCount() == 1
                 ? List.of(write.apply(request.getShards(0)))
                 : Calls.each(request.getShardsList(), executor, write);
+    }
+
+    /** Only updates have lists. Their documents are left out, because the estimate copies its message. */
+    private static long heapOfUpdates(ShardBulk bulk) {
+        return bulk.getOperationsList().stream()
+                .filter(WriteOperation::hasUpdate)
+                .mapToLong(operation -> MessageHeap.of(operation.getUpdate().toBuilder()
+                        .clearPartialDocument()
+                        .clearUpsert()
+                        .build()))
+                .sum();
     }
 
     @Override
