@@ -238,4 +238,16 @@ class IndirectRightsTest extends SecureClusterTest {
         assertThat(ADMIN.send("GET", "/_cat/fielddata", "").body()).contains("hidden");
         assertThat(watcher.ok("GET", "/_cat/fielddata?format=json", "")).isEmpty();
     }
+
+    @Test
+    void aSharedAliasOpensNeitherItsWriteIndexNorItsName() {
+        Client tenant = user("sharing", """
+            {"index_permissions": [{"index_patterns": ["sharing*"], "allowed_actions": ["*"]}]}""");
+        ADMIN.ok("PUT", "/sharing", "{\"aliases\": {\"both\": {}}}");
+        ADMIN.ok("PUT", "/not-shared", "{\"aliases\": {\"both\": {\"is_write_index\": true}}}");
+        ADMIN.ok("POST", "/not-shared/_close", "");
+
+        assertThat(tenant.status("PUT", "/both/_doc/1", "{}")).isEqualTo(403);
+        assertThat(tenant.status("PUT", "/both", "")).isEqualTo(403);
+    }
 }

@@ -331,7 +331,7 @@ public final class RequestLogins implements RestSecurity {
         public Access authorize(Action ofRoute) {
             action = ofRoute;
             return Access.toRoute(
-                    user,
+                    authenticator.renewed(user), // a slow body may end minutes after the login
                     authenticator::renewed,
                     tenant,
                     ofRoute,

@@ -140,12 +140,22 @@ public record Access(
         if (isUnrestricted()) {
             return;
         }
-        Map<String, IndexMetadata> permitted = view(state).indices();
-        boolean isPermitted = state.indices().containsKey(name)
+        // The index or alias that has this name now may be gone when the master creates it.
+        boolean isNew = action == Action.CREATE_INDEX || action == Action.CREATE_DATA_STREAM;
+        Map<String, IndexMetadata> permitted = isNew ? Map.of() : view(state).indices();
+        boolean isPermitted = !isNew && state.indices().containsKey(name)
                 ? permitted.containsKey(name)
                 : user.privileges().permits(action, name) || isAliasIn(permitted, name);
         if (!isPermitted) {
             throw denied(name);
+        }
+    }
+
+    /** Checks the name of a write, and the write index of an alias or a data stream. */
+    public void checkWriteTarget(ClusterState state, String name) {
+        checkName(state, name);
+        if (!isUnrestricted()) {
+            state.writeIndex(name).ifPresent(index -> checkName(state, index.getName()));
         }
     }
 

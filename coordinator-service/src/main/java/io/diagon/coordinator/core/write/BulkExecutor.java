@@ -40,6 +40,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Set;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
@@ -119,11 +121,14 @@ public final class BulkExecutor {
     private List<BulkItem> authorized(List<BulkItem> items, BulkOptions options) {
         ClusterState state = watcher.current();
         List<BulkItem> checked = new ArrayList<>(items.size());
+        Set<List<Object>> permitted = new HashSet<>(); // a data stream may have many indices to look at
         for (BulkItem given : items) {
             BulkItem item = given.to(options.access().inTenant(given.index()));
             try {
-                if (item.rejection() == null) {
-                    options.accessOf(item).checkName(state, item.index());
+                List<Object> key = List.of(item.index(), item.operation().getType());
+                if (item.rejection() == null && !permitted.contains(key)) {
+                    options.accessOf(item).checkWriteTarget(state, item.index());
+                    permitted.add(key);
                 }
                 checked.add(item);
             } catch (SearchException forbidden) {
@@ -400,7 +405,7 @@ public final class BulkExecutor {
     private Object resolve(BulkItem item, BulkOptions options) {
         try {
             Access access = options.accessOf(item);
-            access.checkName(watcher.current(), item.index()); // a pipeline may have changed the name
+            access.checkWriteTarget(watcher.current(), item.index()); // a pipeline may have changed the name
             boolean isTenant = item.index().equals(access.tenantAlias());
             if (WriteTarget.find(watcher.current(), item.index(), item.requireAlias() && !isTenant)
                     .isEmpty()) {
@@ -417,8 +422,8 @@ public final class BulkExecutor {
     }
 
     private static WriteTarget writableTarget(ClusterState state, BulkItem item, Access access) {
+        access.checkWriteTarget(state, item.index());
         WriteTarget target = WriteTarget.get(state, item.index(), item.requireAlias());
-        access.checkName(state, target.index().getName());
         IndexBlocks.check(state, target.index(), IndexBlocks.Level.WRITE);
         return target;
     }

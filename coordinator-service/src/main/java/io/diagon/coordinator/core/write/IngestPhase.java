@@ -52,7 +52,7 @@ final class IngestPhase {
                     pipelines,
                     added,
                     new IndexPipelines(current),
-                    (item, index) -> options.accessOf(item).checkName(current, index));
+                    (item, index) -> options.accessOf(item).checkWriteTarget(current, index));
             if (items.stream().noneMatch(ingestion::isNeeded)) {
                 return new BulkResponse(executor.apply(items, options), -1);
             }
