@@ -8,6 +8,7 @@ import io.diagon.memory.FairShare;
 import io.diagon.memory.RequestMemory;
 import io.diagon.worker.CancelReason;
 import io.netty.buffer.ByteBuf;
+import io.netty.channel.Channel;
 import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
@@ -109,7 +110,16 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
                 .maxMessagesPerRead(1);
         headBytes = connections.heads().count(ctx.channel());
         connections.opened(this);
-        ctx.channel().closeFuture().addListener(_ -> connections.closed(this));
+        ctx.channel().closeFuture().addListener(_ -> {
+            dropQueue();
+            connections.closed(this);
+        });
+    }
+
+    /** Closes at once. The handler of TLS would keep all buffers for seconds, while it tries to send its last message. */
+    static void abort(Channel channel) {
+        ChannelHandlerContext first = channel.pipeline().firstContext();
+        var _ = first == null ? channel.close() : first.close();
     }
 
     private RequestHeads.Counter headBytes() {
@@ -133,6 +143,10 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
 
     @Override
     public void channelRead(ChannelHandlerContext ctx, Object message) {
+        if (!ctx.channel().isOpen()) { // the decoder passes on what it still has
+            ReferenceCountUtil.release(message);
+            return;
+        }
         lastRead = System.nanoTime();
         if (message instanceof HttpContent part) {
             headBytes().subtract(part.content().readableBytes());
@@ -444,7 +458,7 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
     void evict(Runnable then) {
         context().executor().execute(() -> {
             if (!isOccupied()) {
-                close();
+                abort(context().channel());
             }
             then.run();
         });
@@ -527,7 +541,6 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
             processed.abandon();
             Objects.requireNonNull(scope).abandon();
         }
-        dropQueue();
         ctx.fireChannelInactive();
     }
 

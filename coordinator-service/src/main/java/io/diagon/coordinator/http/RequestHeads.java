@@ -144,14 +144,28 @@ final class RequestHeads {
         }
     }
 
+    /** Prefers those of the calling event loop, whose heap is free before the next read. */
     private boolean closeLargest() {
         Counter largest = withBytes.stream()
-                .max(Comparator.comparingLong(counter -> counter.reported.get()))
+                .max(Comparator.comparingLong(counter ->
+                        counter.reported.get() * (counter.channel.eventLoop().inEventLoop() ? 4 : 1)))
                 .orElse(null);
         if (largest != null) {
             largest.report(0);
-            var _ = largest.channel.close();
+            drop(largest.channel);
         }
         return largest != null;
+    }
+
+    private static void drop(Channel channel) {
+        if (!channel.eventLoop().inEventLoop()) {
+            channel.eventLoop().execute(() -> drop(channel));
+            return;
+        }
+        HttpConnection.abort(channel);
+        // Netty clears the pipeline only after the reads of all connections.
+        if (channel.pipeline().get(HttpServerCodec.class) != null) {
+            channel.pipeline().remove(HttpServerCodec.class);
+        }
     }
 }

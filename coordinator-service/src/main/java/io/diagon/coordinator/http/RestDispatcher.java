@@ -249,6 +249,7 @@ final class RestDispatcher {
             boolean changesNothing = isRead || target.method() == RestMethod.GET;
             move = () -> relay(to, forwarded, changesNothing || route.placement() == Placement.SMALL_WRITE);
             if (body.rest() == null
+                    && !turns.isSlow(login.user())
                     && request.uri().length() <= Placement.MAX_URL_LENGTH
                     && decoder.isSmall(body.size(), route.placement().maxBytes())
                     && query.getOrDefault(GlobalParameters.FILTER_PATH.name(), "")

@@ -2,7 +2,6 @@ package io.diagon.coordinator.http;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelHandlerContext;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -54,11 +53,7 @@ final class UnsentResponses {
             }
         }
         sent.addListener(_ -> remove(sent, user));
-        for (Channel channel : slowest) {
-            // The handler of TLS would keep the buffers for seconds, while it tries to send its last message.
-            ChannelHandlerContext first = channel.pipeline().firstContext();
-            var _ = first == null ? channel.close() : first.close();
-        }
+        slowest.forEach(HttpConnection::abort);
     }
 
     private synchronized void remove(ChannelFuture sent, String user) {

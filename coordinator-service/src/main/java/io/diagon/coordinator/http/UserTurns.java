@@ -1,6 +1,11 @@
 package io.diagon.coordinator.http;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.netty.channel.EventLoop;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -18,9 +23,34 @@ final class UserTurns {
     /** After so much work, an event loop looks at its sockets again. Calls within this time share their writes. */
     private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
+    /** Only work that {@linkplain FrontScope#spend spends} too little can hold an event loop for this CPU time. */
+    private static final Duration SLOW_STEP = Duration.ofSeconds(1);
+
+    private static final Duration SLOW_USER_TIME = Duration.ofMinutes(1);
+    private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
+
+    private final long slowNanos;
+    private final Cache<String, Boolean> slowUsers =
+            Caffeine.newBuilder().expireAfterWrite(SLOW_USER_TIME).executor(Runnable::run).build();
     private final Map<EventLoop, OfLoop> loops = new ConcurrentHashMap<>();
     /** Guarded by this. While it has steps, exactly one new thread waits for a carrier. */
     private final Steps blocking = new Steps();
+
+    UserTurns() {
+        this(SLOW_STEP);
+    }
+
+    UserTurns(Duration slowStep) {
+        this.slowNanos = slowStep.toNanos();
+    }
+
+    /**
+     * Whether a recent step of the user has held an event loop. Then the user's requests start in the worker, so slow
+     * code that no limit knows costs the others one step, and not one for each connection.
+     */
+    boolean isSlow(String user) {
+        return slowUsers.getIfPresent(user) != null;
+    }
 
     /** Runs a step that does not block: at once, unless the caller is the event loop and that is busy. */
     void run(EventLoop loop, String user, Runnable step) {
@@ -58,7 +88,7 @@ final class UserTurns {
     }
 
     /** Used only by its event loop. */
-    private static final class OfLoop {
+    private final class OfLoop {
         private final EventLoop loop;
         private final Steps waiting = new Steps();
         private long usedNanos;
@@ -70,19 +100,24 @@ final class UserTurns {
 
         void run(String user, Runnable step) {
             if (!isScheduled && usedNanos < SLICE_NANOS) {
-                measure(step);
+                measure(user, step);
             } else {
-                waiting.add(user, step);
+                waiting.add(user, () -> measure(user, step));
                 if (!isScheduled) {
                     schedule();
                 }
             }
         }
 
-        private void measure(Runnable step) {
+        private void measure(String user, Runnable step) {
             long start = System.nanoTime();
+            long cpuAtStart = THREADS.getCurrentThreadCpuTime();
             step.run();
-            usedNanos += System.nanoTime() - start;
+            long nanos = System.nanoTime() - start;
+            usedNanos += nanos;
+            if (nanos > slowNanos && THREADS.getCurrentThreadCpuTime() - cpuAtStart > slowNanos) {
+                slowUsers.put(user, true);
+            }
         }
 
         /** Unlike a task of {@code execute}, a scheduled one runs only after the next look at the sockets. */
@@ -95,7 +130,7 @@ final class UserTurns {
             usedNanos = 0;
             try {
                 while (!waiting.isEmpty() && usedNanos < SLICE_NANOS) {
-                    measure(waiting.remove());
+                    waiting.remove().run();
                 }
             } finally {
                 isScheduled = false;

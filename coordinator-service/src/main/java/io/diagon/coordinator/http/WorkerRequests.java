@@ -59,7 +59,12 @@ public final class WorkerRequests {
     ByteString decode(Request request) {
         return run(request, newCall(request), task -> socket -> {
             send(request, task, true, socket);
-            return socket.receive(Placement.MAX_BODY_BYTES);
+            return socket.receive((bytes, _) -> {
+                if (bytes > Placement.MAX_BODY_BYTES) {
+                    throw RequestBodies.tooLong(Placement.MAX_BODY_BYTES);
+                }
+                request.body.reserve(bytes);
+            });
         });
     }
 

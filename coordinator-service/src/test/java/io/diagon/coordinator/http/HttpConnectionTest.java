@@ -16,6 +16,10 @@ import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.netty.bootstrap.ServerBootstrap;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandler;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelOutboundHandlerAdapter;
+import io.netty.channel.ChannelPromise;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
@@ -330,6 +334,20 @@ class HttpConnectionTest {
                 })
                 .toList();
         assertThat(channels).extracting(Channel::isOpen).containsExactly(true, false, true);
+    }
+
+    @Test
+    void aLargeHeadDoesNotWaitForTheEndOfTls() {
+        ChannelHandler tls = new ChannelOutboundHandlerAdapter() {
+            @Override
+            public void close(ChannelHandlerContext ctx, ChannelPromise promise) {}
+        };
+        EmbeddedChannel channel = new EmbeddedChannel(
+                tls, new HttpServerCodec(2 * MAX_HEAD_BYTES, MAX_HEAD_BYTES, 8192), new HttpConnection(connections));
+
+        channel.writeInbound(Unpooled.copiedBuffer("GET /" + "a".repeat(MAX_HEAD_BYTES), StandardCharsets.US_ASCII));
+
+        assertThat(channel.isOpen()).isFalse();
     }
 
     @Test

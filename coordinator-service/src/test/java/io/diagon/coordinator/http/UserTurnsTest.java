@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.netty.channel.embedded.EmbeddedChannel;
+import java.lang.management.ManagementFactory;
+import java.lang.management.ThreadMXBean;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
@@ -29,6 +32,20 @@ class UserTurnsTest {
         }
 
         assertThat(done).startsWith("greedy", "other");
+    }
+
+    @Test
+    void aStepThatComputesForLongMarksItsUser() {
+        UserTurns strict = new UserTurns(Duration.ofMillis(5));
+        ThreadMXBean threads = ManagementFactory.getThreadMXBean();
+
+        strict.run(new EmbeddedChannel().eventLoop(), "slow", () -> {
+            long end = threads.getCurrentThreadCpuTime() + 10_000_000;
+            while (threads.getCurrentThreadCpuTime() < end) {}
+        });
+
+        assertThat(strict.isSlow("slow")).isTrue();
+        assertThat(strict.isSlow("other")).isFalse();
     }
 
     @Test

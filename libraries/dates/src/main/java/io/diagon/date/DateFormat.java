@@ -181,6 +181,7 @@ public final class DateFormat {
         if (text.length() > MAX_TEXT_LENGTH) {
             return null;
         }
+        RequestScope.current().spend(8L * patterns.length()); // each alternative may throw an exception
         DateFormatter parser = formatter();
         try {
             TemporalAccessor fields = parser.parse(text);
