@@ -30,8 +30,10 @@ final class UserTurns {
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
     private final long slowNanos;
-    private final Cache<String, Boolean> slowUsers =
-            Caffeine.newBuilder().expireAfterWrite(SLOW_USER_TIME).executor(Runnable::run).build();
+    private final Cache<String, Boolean> slowUsers = Caffeine.newBuilder()
+            .expireAfterWrite(SLOW_USER_TIME)
+            .executor(Runnable::run)
+            .build();
     private final Map<EventLoop, OfLoop> loops = new ConcurrentHashMap<>();
     /** Guarded by this. While it has steps, exactly one new thread waits for a carrier. */
     private final Steps blocking = new Steps();

@@ -160,14 +160,16 @@ class LoginTest extends SecureClusterTest {
 
     @Test
     void aDeletedUserCannotFinishARequest() throws IOException {
-        Client slow = user("slow", "{\"index_permissions\": [{\"index_patterns\": [\"x*\"], \"allowed_actions\": [\"read\"]}]}");
+        Client slow = user(
+                "slow", "{\"index_permissions\": [{\"index_patterns\": [\"x*\"], \"allowed_actions\": [\"read\"]}]}");
         String head = "POST /x*/_search HTTP/1.1\r\nAuthorization: %s\r\nContent-Type: application/json\r\n"
                 + "Content-Length: 2\r\nExpect: 100-continue\r\n\r\n";
         try (Socket socket = LOGIN.tls()
                 .getSocketFactory()
                 .createSocket("127.0.0.1", addresses.ports().getFirst())) {
             var lines = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
-            socket.getOutputStream().write(head.formatted(slow.headers().getLast()).getBytes(StandardCharsets.UTF_8));
+            socket.getOutputStream()
+                    .write(head.formatted(slow.headers().getLast()).getBytes(StandardCharsets.UTF_8));
             assertThat(List.of(lines.readLine(), lines.readLine())).containsExactly("HTTP/1.1 100 Continue", "");
 
             ADMIN.ok("DELETE", API + "internalusers/slow", "");
