@@ -4,6 +4,7 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.memory.FairShare;
 import io.diagon.settings.ClusterSettings;
 import java.time.Duration;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -12,8 +13,9 @@ import java.util.function.Supplier;
  *
  * @param movable for requests that start in the worker if there is no room
  * @param fixed for requests that only the front can answer. They wait for room
+ * @param workClock in nanoseconds; it measures how long a request computes
  */
-record FrontBudget(FairShare movable, FairShare fixed, Supplier<ClusterState> state) {
+record FrontBudget(FairShare movable, FairShare fixed, Supplier<ClusterState> state, LongSupplier workClock) {
     /** The bytes and the steps of one small request, together. */
     static final long OF_REQUEST = 8 << 20;
 
@@ -23,8 +25,8 @@ record FrontBudget(FairShare movable, FairShare fixed, Supplier<ClusterState> st
     /** The encoded statistics of a shard copy, with its row in a table. */
     private static final int COPY_BYTES = 512;
 
-    FrontBudget(long limit, Supplier<ClusterState> state) {
-        this(new FairShare(() -> limit), new FairShare(() -> limit), state);
+    FrontBudget(long limit, Supplier<ClusterState> state, LongSupplier workClock) {
+        this(new FairShare(() -> limit), new FairShare(() -> limit), state, workClock);
     }
 
     Duration timeLimit() {

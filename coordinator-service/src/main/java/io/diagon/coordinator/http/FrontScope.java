@@ -174,7 +174,7 @@ final class FrontScope extends RequestScope {
 
     /** Steps are estimates, and may be far too low. This measures the time and the heap. */
     private synchronized boolean provesCostly() {
-        long now = System.nanoTime();
+        long now = budget.workClock().getAsLong();
         if (readingThread == Thread.currentThread().threadId()) { // the searches of an _msearch wait side by side
             busyNanos += Math.min(now - readingNanos, MAX_NANOS_OF_READING);
         }

@@ -106,7 +106,7 @@ class RestConfiguration {
                         UnsentResponses.DEFAULT_LIMIT,
                         idle,
                         readTimeout,
-                        new FrontBudget(FrontBudget.DEFAULT_LIMIT, watcher::current),
+                        new FrontBudget(FrontBudget.DEFAULT_LIMIT, watcher::current, System::nanoTime),
                         HeapAlarm.OF_PROCESS::isOn),
                 security.isPresent() ? "" : managementPath,
                 loops.onServer(LoopResources.DEFAULT_NATIVE));

@@ -10,6 +10,7 @@ import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.coordinator.core.index.IndexResolver;
 import io.diagon.coordinator.core.index.ResolvedIndex;
 import io.diagon.coordinator.core.tasks.TaskRegistry;
+import io.diagon.date.DateFormat;
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.QueryContext;
 import io.diagon.dsl.json.Json;
@@ -27,12 +28,12 @@ import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.settings.IndexSettings;
 import java.time.Duration;
+import java.time.ZoneOffset;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -45,7 +46,8 @@ class FrontScopeTest {
             + "', 'fields': ['" + "f".repeat(10_000) + "']}}";
 
     private final RequestMemory requests = new RequestBreaker(() -> Long.MAX_VALUE).open();
-    private final FrontBudget budget = new FrontBudget(32 << 20, () -> ClusterState.UNKNOWN);
+    private long workNanos;
+    private final FrontBudget budget = new FrontBudget(32 << 20, () -> ClusterState.UNKNOWN, () -> workNanos);
 
     @ParameterizedTest
     @ValueSource(
@@ -90,9 +92,16 @@ class FrontScopeTest {
     @Test
     void workThatSpendsFarTooLittleMoves() {
         assertThat(moves(() -> IntStream.range(0, 1000).forEach(_ -> {
-                    LockSupport.parkNanos(5_000_000); // stands for the work
+                    workNanos += 5_000_000;
                     RequestScope.current().spend(4096);
                 })))
+                .isTrue();
+    }
+
+    @Test
+    void manyDatesInManyFormatsMove() {
+        DateFormat format = DateFormat.of("H||".repeat(300) + "epoch_millis");
+        assertThat(moves(() -> IntStream.range(0, 2000).forEach(_ -> format.parse("1", ZoneOffset.UTC, false))))
                 .isTrue();
     }
 

@@ -137,7 +137,7 @@ class HttpConnectionTest {
                         MEMORY_BYTES,
                         Duration.ofHours(1),
                         Duration.ofHours(1),
-                        new FrontBudget(MEMORY_BYTES, () -> ClusterState.UNKNOWN),
+                        new FrontBudget(MEMORY_BYTES, () -> ClusterState.UNKNOWN, System::nanoTime),
                         () -> isHeapFull),
                 "/actuator",
                 loop);
