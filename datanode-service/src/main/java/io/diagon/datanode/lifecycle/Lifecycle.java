@@ -97,6 +97,7 @@ public record Lifecycle(
                         pools.shardStart()::execute,
                         pools.remoteStart()::execute,
                         pools.restore()::execute,
+                        pools.mapping()::execute,
                         key -> groups.reconcile(Set.of(key))));
         ShardSweep sweep = new ShardSweep(reconciler, groups);
         Splits splits = new Splits(state, commands, shards, groups, writes, pools.write());

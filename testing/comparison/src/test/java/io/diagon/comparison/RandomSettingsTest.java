@@ -216,6 +216,7 @@ class RandomSettingsTest {
                 index,
                 new ShardAssignment("allocation", 1, "cluster", true, false, false, false),
                 new RecoveryProgress(id, "allocation", true),
+                Runnable::run,
                 (failed, cause) -> failure.set(cause));
         shard.open(
                 index,

@@ -14,6 +14,7 @@ import java.util.List;
  * @param recovery opens copies with data, and closes and deletes copies
  * @param verify checks the large segments that replicas receive
  * @param admin requested refreshes, and other short requests
+ * @param mapping passes new mappings and analyzers to engines
  * @param warmer reads vectors into the page cache
  */
 public record ThreadPools(
@@ -38,7 +39,8 @@ public record ThreadPools(
         WorkerPool updateScript,
         WorkerPool remoteSearch,
         WorkerPool remoteWrite,
-        WorkerPool upload) {
+        WorkerPool upload,
+        WorkerPool mapping) {
     /** Queue size of pools whose tasks are bounded by the number of shards. */
     private static final int SHARD_TASKS = 20_000;
     /**
@@ -83,7 +85,8 @@ public record ThreadPools(
                 WorkerPool.sandboxed("update_script", Math.max(1, processors / 2), 1000, ledger),
                 remoteSearch,
                 remoteWrite,
-                new WorkerPool("upload", 4, SHARD_TASKS));
+                new WorkerPool("upload", 4, SHARD_TASKS),
+                new WorkerPool("mapping", 4, SHARD_TASKS));
     }
 
     /** Lists each pool once, including the remote ones. */
@@ -110,7 +113,8 @@ public record ThreadPools(
                 updateScript,
                 remoteSearch,
                 remoteWrite,
-                upload);
+                upload,
+                mapping);
     }
 
     /** Closes the pools one by one, and waits up to 10 seconds for the tasks of each. */

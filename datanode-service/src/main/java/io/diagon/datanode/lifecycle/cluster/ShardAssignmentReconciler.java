@@ -47,6 +47,7 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
      * @param starting promotes replicas and opens empty copies, for which writes wait
      * @param startingRemote the same for shards with uploads; also opens idle shards
      * @param filling opens the shards that get their files from a snapshot or from other shards, which takes long
+     * @param mappings applies the later mappings of open shards
      * @param promoted called when a replica has become the primary
      */
     public record Opening(
@@ -56,6 +57,7 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
             Executor starting,
             Executor startingRemote,
             Executor filling,
+            Executor mappings,
             Consumer<ShardKey> promoted) {}
 
     private static final long STAYS_OPEN_NANOS = Duration.ofSeconds(2).toNanos();
@@ -213,7 +215,8 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
                 ? before.recovery()
                 : new RecoveryProgress(
                         open.shard(), allocationId, open.assignment().primary());
-        IndexShard shard = new IndexShard(open.shard(), store, open.index(), open.assignment(), recovery, this);
+        IndexShard shard = new IndexShard(
+                open.shard(), store, open.index(), open.assignment(), recovery, opening.mappings(), this);
         recovery.salvaged(Objects.requireNonNullElse(losses.remove(key), List.of()));
         registry.put(shard);
         shard.onStarted(() -> reconcile(Set.of(key)));

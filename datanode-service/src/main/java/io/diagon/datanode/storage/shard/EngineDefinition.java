@@ -3,9 +3,9 @@ package io.diagon.datanode.storage.shard;
 import io.diagon.error.SearchException;
 import io.diagon.index.IndexRevision;
 import io.diagon.memory.CurrentUser;
-import io.diagon.memory.FairExecutor;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.AnalysisSettings;
+import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -18,13 +18,8 @@ import org.slf4j.LoggerFactory;
 final class EngineDefinition {
     private static final Logger LOG = LoggerFactory.getLogger(EngineDefinition.class);
 
-    /** The owners of indices take turns. Each shard has one task at most. */
-    private static final FairExecutor BACKGROUND = new FairExecutor(
-            4,
-            12,
-            Integer.MAX_VALUE,
-            new FairExecutor.Scheduling(false, (_, _) -> {}),
-            Thread.ofPlatform().name("diagon-mapping-", 0).daemon().factory());
+    /** Each shard has one task there at most. */
+    private final Executor background;
 
     private final ShardLifecycle lifecycle;
     /** Guards the applied values. One thread may pass it to another. */
@@ -35,7 +30,8 @@ final class EngineDefinition {
     /** The mapping for the engine is not kept: its parsed settings can be much larger than those of the state. */
     private IndexMetadata applied;
 
-    EngineDefinition(IndexMetadata index, ShardLifecycle lifecycle) {
+    EngineDefinition(IndexMetadata index, ShardLifecycle lifecycle, Executor background) {
+        this.background = background;
         this.lifecycle = lifecycle;
         this.wanted = index;
         this.appliedAnalysis = index.getAnalysis();
@@ -53,7 +49,11 @@ final class EngineDefinition {
         }
         IndexMetadata next = wanted;
         if (changesEngine(open, next)) {
-            CurrentUser.run(next.getOwner(), () -> BACKGROUND.execute(() -> applyInBackground(open)));
+            try {
+                CurrentUser.run(next.getOwner(), () -> background.execute(() -> applyInBackground(open)));
+            } catch (SearchException queueIsFull) {
+                applying.release();
+            }
         } else {
             applyAndRelease(open, next);
         }

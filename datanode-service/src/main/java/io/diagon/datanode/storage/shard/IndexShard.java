@@ -17,6 +17,7 @@ import io.diagon.protocol.shard.ShardRecord;
 import io.diagon.protocol.shard.ShardRecovery;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
@@ -65,12 +66,14 @@ public final class IndexShard {
     private volatile ShardObserver observer = ShardObserver.NONE;
     private volatile EngineStats recentStats = EngineStats.getDefaultInstance();
 
+    /** @param mappings applies new mappings and analyzers to the engine */
     public IndexShard(
             ShardId id,
             ShardStore store,
             IndexMetadata index,
             ShardAssignment assignment,
             RecoveryProgress recovery,
+            Executor mappings,
             FailureListener failureListener) {
         this.id = id;
         this.store = store;
@@ -78,7 +81,7 @@ public final class IndexShard {
         this.replicationState = new ReplicationState(id, store, assignment);
         this.settings = ShardSettings.of(index);
         this.appliedIndex = index;
-        this.definition = new EngineDefinition(index, lifecycle);
+        this.definition = new EngineDefinition(index, lifecycle, mappings);
         this.recovery = recovery;
         this.failureListener = failureListener;
         lifecycle.onClose(replicationState.globalCheckpoint()::close);

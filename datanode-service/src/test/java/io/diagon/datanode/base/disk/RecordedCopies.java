@@ -145,7 +145,7 @@ final class RecordedCopies implements AutoCloseable {
             EngineProvider engines,
             IndexShard.FailureListener listener) {
         RecoveryProgress recovery = new RecoveryProgress(SHARD, assignment.allocationId(), assignment.primary());
-        IndexShard shard = new IndexShard(SHARD, store, INDEX, assignment, recovery, listener);
+        IndexShard shard = new IndexShard(SHARD, store, INDEX, assignment, recovery, Runnable::run, listener);
         shard.open(
                 INDEX,
                 createEmpty,

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.reflect.Reflection;
-import io.diagon.analysis.TextCaller;
 import io.diagon.engine.ShardEngine;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -21,14 +20,10 @@ class EngineDefinitionTest {
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void noClusterStateWaitsForTheWorker() {
         CompletableFuture<Object> worker = new CompletableFuture<>();
-        ShardEngine engine = Reflection.newProxy(ShardEngine.class, (_, _, _) -> {
-            if (!TextCaller.mayWait()) {
-                throw new SearchException(ErrorCode.WORKER_THREAD_REQUIRED, "");
-            }
-            return worker.join();
-        });
+        ShardEngine engine = Reflection.newProxy(ShardEngine.class, (_, _, _) -> worker.join());
         ShardLifecycle lifecycle = new ShardLifecycle(ShardId.getDefaultInstance(), new RefreshListeners());
-        EngineDefinition definition = new EngineDefinition(IndexMetadata.getDefaultInstance(), lifecycle);
+        EngineDefinition definition =
+                new EngineDefinition(IndexMetadata.getDefaultInstance(), lifecycle, Thread::startVirtualThread);
 
         for (int version = 1; version <= 2; version++) {
             definition.set(IndexMetadata.newBuilder()
@@ -50,7 +45,8 @@ class EngineDefinitionTest {
         });
         EngineDefinition definition = new EngineDefinition(
                 IndexMetadata.getDefaultInstance(),
-                new ShardLifecycle(ShardId.getDefaultInstance(), new RefreshListeners()));
+                new ShardLifecycle(ShardId.getDefaultInstance(), new RefreshListeners()),
+                Runnable::run);
 
         assertThatThrownBy(() -> definition.applyNow(new OpenedShard(engine, null, null, -1)))
                 .isSameAs(failure);

@@ -40,6 +40,7 @@ public final class OpenShards {
                 index,
                 new ShardAssignment("allocation", 1, "cluster", primary, false, false, false),
                 new RecoveryProgress(id, "allocation", primary),
+                Runnable::run,
                 (failed, cause) -> {});
         ShardSource source = (_, _, _, _) -> {
             try {
