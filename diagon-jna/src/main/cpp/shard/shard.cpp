@@ -273,15 +273,18 @@ v1::EngineStats Shard::stats() const {
     mapped += segment.core()->file().bytes().size();
     if (segment.is_remote()) stats.set_remote_bytes(stats.remote_bytes() + segment.core()->file().bytes().size());
     for (const auto& [field, bytes] : segment.core()->fields().fielddata_bytes()) fielddata[field] += bytes;
-    for (const auto& [name, field] : searchable->schema().fields()) {
-      if (field.type == v1::COMPLETION) completion[name] += segment.core()->file().bytes_of("i/" + name + "/");
-    }
     for (const VectorField* field : segment.core()->vectors()) {
       stats.set_vectors(stats.vectors() + field->count());
       stats.set_vector_graphs(stats.vector_graphs() + field->has_graph());
       stats.set_vector_index_bytes(stats.vector_index_bytes() + field->index_bytes());
     }
     *stats.add_searchable_segments() = segment_stats(segment);
+  }
+  for (const auto& [name, field] : searchable->schema().fields()) {
+    if (field.type != v1::COMPLETION || searchable->segments().empty()) continue;
+    const std::string prefix = "i/" + name + "/";
+    uint64_t& bytes = completion[name];
+    for (const Segment& segment : searchable->segments()) bytes += segment.core()->file().bytes_of(prefix);
   }
   auto write = [](const std::map<std::string, uint64_t>& fields, auto* out) {
     for (const auto& [field, bytes] : fields) {

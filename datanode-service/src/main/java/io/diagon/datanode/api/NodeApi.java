@@ -111,7 +111,7 @@ public final class NodeApi {
                 leases,
                 readers,
                 ledger);
-        ShardStatistics statistics = new ShardStatistics(cache);
+        ShardStatistics statistics = new ShardStatistics(cache, pools.admin());
         NativeTexts.WORKER.setOwners(index -> state.current()
                 .indices()
                 .getOrDefault(index, IndexMetadata.getDefaultInstance())

@@ -1,6 +1,7 @@
 package io.diagon.datanode.api.metrics;
 
 import io.diagon.datanode.api.search.RequestCache;
+import io.diagon.datanode.base.admission.WorkerPool;
 import io.diagon.datanode.storage.shard.IndexShard;
 import io.diagon.datanode.storage.shard.ShardCounters;
 import io.diagon.datanode.storage.shard.ShardRegistry;
@@ -8,6 +9,7 @@ import io.diagon.datanode.storage.shard.ShardState;
 import io.diagon.datanode.storage.shard.ShardStore;
 import io.diagon.datanode.storage.translog.TranslogStats;
 import io.diagon.error.SearchException;
+import io.diagon.memory.CurrentUser;
 import io.diagon.protocol.cluster.LocalShard;
 import io.diagon.protocol.shard.EngineStats;
 import io.diagon.protocol.shard.SearchGroupStats;
@@ -24,15 +26,19 @@ import java.util.stream.Stream;
 /** Statistics of the shards on this node. */
 public final class ShardStatistics {
     private final RequestCache cache;
+    private final WorkerPool pool;
 
-    public ShardStatistics(RequestCache cache) {
+    public ShardStatistics(RequestCache cache, WorkerPool pool) {
+        this.pool = pool;
         this.cache = cache;
     }
 
-    /** Current statistics. The stream calls each engine when it reaches the shard. */
+    /** Current statistics. The stream calls each engine in the pool, when it reaches the shard. */
     public Stream<ShardStats> now(Collection<IndexShard> shards) {
         return of(
-                shards, shard -> shard.engine().stats(), shard -> shard.store().metadataBytes(shard.key()));
+                shards,
+                shard -> CurrentUser.call(shard.index().getOwner(), () -> pool.call(shard.engine()::stats)),
+                shard -> shard.store().metadataBytes(shard.key()));
     }
 
     /** Statistics that are about a second old. Does not wait. */
