@@ -495,7 +495,8 @@ std::string_view Schema::owner(std::string_view path) const {
 }
 
 // Takes linear time, because nothing can stop it.
-bool matches_wildcard(std::string_view pattern, std::string_view text) noexcept {
+bool matches_wildcard(std::string_view pattern, std::string_view text) {
+  CancellationScope::spend(pattern.size() + text.size());
   for (; !pattern.empty() && pattern.front() != '*'; pattern.remove_prefix(1), text.remove_prefix(1)) {
     if (!text.starts_with(pattern.front())) return false;
   }

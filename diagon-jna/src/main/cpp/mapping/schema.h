@@ -293,7 +293,7 @@ class Schema {
 };
 
 // Returns whether the text matches a pattern in which * stands for any sequence of characters.
-bool matches_wildcard(std::string_view pattern, std::string_view text) noexcept;
+bool matches_wildcard(std::string_view pattern, std::string_view text);
 
 // Creates the schema of a shard. Throws if the definition has anything that the engine does not support.
 std::shared_ptr<const Schema> schema_of(const v1::ShardConfig& config);

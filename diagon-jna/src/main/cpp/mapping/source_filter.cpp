@@ -40,7 +40,6 @@ class PathPatterns {
       if (std::ranges::binary_search(names_, path.substr(0, dot))) return true;
       if (dot == std::string_view::npos) break;
     }
-    CancellationScope::spend(wildcards_.size());
     return std::ranges::any_of(wildcards_, [path](const std::string& each) { return matches_wildcard(each, path); });
   }
 

@@ -401,7 +401,7 @@ v1::GetResponse answer_gets(const v1::GetRequest& request, const DocumentGetter&
     v1::GetResponse::Document& document = *response.add_documents();
     document.set_id(wanted.id());
     get(wanted, document);
-    const size_t bytes = document.source().size() + document.stored_fields().size() + document.routing().size();
+    const size_t bytes = document.ByteSizeLong();
     if (request.max_source_bytes() > 0 && (total += bytes) > request.max_source_bytes()) {
       response.set_next_source_bytes(bytes);
       response.mutable_documents()->RemoveLast();

@@ -13,6 +13,7 @@
 #include "base/cancellation.h"
 #include "base/error.h"
 #include "diagon/diagon.h"
+#include "query/automata/wildcard.h"
 #include "query/context.h"
 #include "shard/shard.h"
 #include "store/temporary_directory.h"
@@ -261,6 +262,22 @@ TEST_F(MemoryTest, MemoryThatIsAllocatedAndNotTouchedCounts) {
   std::vector<char> first, second;
   first.reserve(200 << 20);
   EXPECT_THROW(second.reserve(200 << 20), std::bad_alloc);
+}
+
+TEST_F(MemoryTest, AGetCountsAllMembersOfItsDocuments) {
+  v1::GetRequest request;
+  request.set_max_source_bytes(100'000);
+  for (int i = 0; i < 1000; ++i) request.add_documents()->set_id("1");
+  const auto get = [](const auto&, auto& document) { document.add_ignored_fields(std::string(30'000, 'f')); };
+  EXPECT_EQ(answer_gets(request, get).documents_size(), 3);
+}
+
+TEST_F(MemoryTest, PatternsOnManyNamesEndACancelledRequest) {
+  const int32_t flag = 1;
+  const PatternPtr pattern = wildcard_pattern("*b", false);
+  const CancellationScope cancellation(&flag);
+  EXPECT_THROW(for (int i = 0; i < 100'000; ++i) pattern->matches("a"), Cancelled);
+  EXPECT_THROW(for (int i = 0; i < 100'000; ++i) matches_wildcard("*b", "a"), Cancelled);
 }
 
 TEST_F(MemoryTest, AllocationsEndACancelledRequest) {

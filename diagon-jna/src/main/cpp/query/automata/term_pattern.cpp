@@ -23,6 +23,7 @@ void TermPattern::prepend_path(const std::string& path) {
 }
 
 bool TermPattern::matches(std::string_view term) {
+  CancellationScope::spend(1 + term.size());
   return term >= low_ && (!high_ || term < *high_) && test(term.substr(path_.size()), 0, nullptr) == Verdict::kMatch;
 }
 

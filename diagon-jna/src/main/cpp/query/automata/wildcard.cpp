@@ -31,7 +31,7 @@ class WildcardAutomaton {
   // U+FFFD also matches invalid bytes, which a seek would skip.
   bool takes_rest(State at) const { return units_[at] == kAnySequence || units_[at] == 0xFFFD; }
   bool accepts(State at, std::string_view rest) const {
-    constexpr size_t kLongTerm = 256;  // the time may be quadratic
+    constexpr size_t kLongAttempt = 8;  // the time may be quadratic
     // On a mismatch only the last "*" takes one more character; earlier ones never need to.
     State after_star = 0;
     for (size_t read = 0, retry = 0; read < rest.size();) {
@@ -40,7 +40,7 @@ class WildcardAutomaton {
         retry = read;
       } else if (!step(at, read_code_point(rest, read))) {
         if (after_star == 0) return false;
-        if (rest.size() > kLongTerm) CancellationScope::spend(read - retry);
+        if (read - retry > kLongAttempt) CancellationScope::spend(read - retry);
         read_code_point(rest, retry);
         read = retry;
         at = after_star;

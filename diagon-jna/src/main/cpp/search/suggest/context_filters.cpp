@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/cancellation.h"
 #include "base/error.h"
 #include "mapping/completion.h"
 #include "mapping/completion_contexts.h"
@@ -61,6 +62,7 @@ ContextFilters::Match ContextFilters::match(std::string_view term) const {
   Match found{.matches = false, .length = end + 1};
   std::string_view context = term.substr(0, found.length);
   size_t longest = 0;
+  CancellationScope::spend(filters_.size());
   for (const Filter& filter : filters_) {
     // The boost is that of the longest one that the context begins with, also if it does not match, as in Lucene.
     if (filter.length >= longest && context.starts_with(std::string_view(filter.beginning).substr(0, filter.length))) {

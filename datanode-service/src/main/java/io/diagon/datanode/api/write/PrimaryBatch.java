@@ -143,9 +143,13 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
         Stream<ByteString> given = operations.stream()
                 .map(WriteOperation::getUpdate)
                 .flatMap(update -> Stream.of(update.getPartialDocument(), update.getUpsert()));
-        Stream<ByteString> current =
-                engine.get(updated).getDocumentsList().stream().map(GetResponse.Document::getSource);
-        return Stream.concat(given, current)
+        List<ByteString> current;
+        try (RequestMemory memory = breaker.open()) {
+            current = get(updated, memory).getDocumentsList().stream()
+                    .map(GetResponse.Document::getSource)
+                    .toList();
+        }
+        return Stream.concat(given, current.stream())
                 .filter(source -> !source.isEmpty())
                 .map(source -> WriteOperation.newBuilder().setSource(source).build());
     }
@@ -310,17 +314,17 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
         if (request.getDocumentsCount() == 0) {
             return List.of();
         }
-        GetResponse response = get(request.build(), memory);
+        GetResponse response = pool.call(() -> get(request.build(), memory));
         if (response.getDocumentsCount() == 0 && readsDocument(operations.get(from))) {
-            request.setMaxSourceBytes(response.getNextSourceBytes());
-            response = get(request.build(), memory);
+            GetRequest first = readRequest(from, from + 1).clearMaxSourceBytes().build();
+            response = pool.call(() -> get(first, memory));
         }
         return response.getDocumentsList();
     }
 
     private GetResponse get(GetRequest request, MemoryAccount memory) {
-        return pool.call(() -> AnswerMemory.charge(
-                bytes -> memory.add(bytes, LABEL), GetResponse::getSerializedSize, () -> engine.get(request)));
+        return AnswerMemory.charge(
+                bytes -> memory.add(bytes, LABEL), GetResponse::getSerializedSize, () -> engine.get(request));
     }
 
     private GetRequest.Builder readRequest(int from, int to) {
