@@ -116,7 +116,7 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
         });
     }
 
-    /** Closes at once. The handler of TLS would keep all buffers for seconds, while it tries to send its last message. */
+    /** Closes at once. TLS would keep all buffers for seconds, while it tries to send its last message. */
     static void abort(Channel channel) {
         ChannelHandlerContext first = channel.pipeline().firstContext();
         var _ = first == null ? channel.close() : first.close();
