@@ -325,9 +325,7 @@ class PlantedFaultsTest {
             LockSupport.parkNanos(200_000_000);
         }
         attack.join();
-        System.out.printf(
-                "%d of %d queries failed; %.0f workers ended%n",
-                failed, sent, cluster.http("coordinator-0").metric("diagon_workers_failures_total"));
+        System.out.printf("%d of %d queries failed%n", failed, sent);
 
         assertThat(failed).isLessThanOrEqualTo(sent / 100);
     }
