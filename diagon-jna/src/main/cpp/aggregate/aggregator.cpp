@@ -6,6 +6,7 @@
 #include "base/cancellation.h"
 #include "base/depth_guard.h"
 #include "base/error.h"
+#include "base/event_loop.h"
 #include "query/scorers/window_scorer.h"
 
 namespace diagon {
@@ -64,8 +65,31 @@ static std::unique_ptr<Aggregator> make_any_terms(const v1::Aggregation& aggrega
   return make_terms(aggregation, context);
 }
 
+// See search/event_loop_rules.h.
+static bool may_run_on_event_loop(const v1::Aggregation& a) {
+  switch (a.kind_case()) {
+    case v1::Aggregation::kTerms:
+      return !a.terms().has_significance() && !a.terms().has_grid() && !a.terms().has_adjacency_matrix() &&
+             a.terms().key_sources().empty() && a.terms().include_regexp().empty() &&
+             a.terms().exclude_regexp().empty();
+    case v1::Aggregation::kHistogram:
+    case v1::Aggregation::kDateHistogram:
+    case v1::Aggregation::kRange:
+    case v1::Aggregation::kFilters:
+    case v1::Aggregation::kAvg:
+    case v1::Aggregation::kMin:
+    case v1::Aggregation::kMax:
+    case v1::Aggregation::kSum:
+    case v1::Aggregation::kStats:
+    case v1::Aggregation::kValueCount:
+    case v1::Aggregation::kCardinality: return true;
+    default: return false;
+  }
+}
+
 static std::unique_ptr<Aggregator> make_any(const v1::Aggregation& a, const AggregationContext& context) {
   const DepthGuard guard("the aggregation");
+  if (!may_run_on_event_loop(a) || !a.script_fields().empty()) EventLoop::leave();
   if (!a.script_fields().empty()) return make_with_script_fields(a, context);
   switch (a.kind_case()) {
     case v1::Aggregation::kTerms: return make_any_terms(a, context);

@@ -66,6 +66,7 @@ void Column::gather_arrays(std::span<const uint32_t> docs,
   std::array<uint64_t, kArrayStep> begins, ends, found;  // `found` has the indexes of codes, and then the codes
   uint32_t count = 0;
   auto flush = [&] {
+    CancellationScope::spend(count);
     if (value_count <= UINT32_MAX) {
       std::copy_n(found.begin(), count, indexes.begin());
       codes.gather({indexes.data(), count}, found.data());

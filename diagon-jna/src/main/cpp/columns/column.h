@@ -83,8 +83,7 @@ class Column {
   // Empty if the document has no value.
   Indexes indexes_of(uint32_t doc) const {
     if (!multi_valued()) return {doc, doc + uint64_t{has_value(doc)}};
-    const uint64_t begin = offsets_[doc];
-    return {begin, std::max(begin, offsets_[doc + uint64_t{1}])};
+    return array(offsets_[doc], offsets_[doc + uint64_t{1}]);
   }
   // Passes the codes of the documents of a multi-valued column to `use`, at most kArrayStep at once. Code i is one of
   // docs[owners[i]].
@@ -108,6 +107,13 @@ class Column {
  private:
   friend class ColumnCursor;
 
+  // A writer chooses the length of an array, so a long one spends for the loop of its reader.
+  static Indexes array(uint64_t begin, uint64_t end) {
+    constexpr uint64_t kFewValues = 16;
+    if (end > begin + kFewValues) CancellationScope::spend(end - begin);
+    return {begin, std::max(begin, end)};
+  }
+
   bool is_dense_;
   PackedLongs present_, offsets_;
   std::array<Lazy<ColumnIndex>, ColumnIndex::kKinds> indexes_;
@@ -125,7 +131,7 @@ class ColumnCursor {
   Column::Indexes indexes_of(uint32_t doc) {
     if (column_.multi_valued()) {
       const uint64_t begin = offsets_[doc];
-      return {begin, std::max(begin, offsets_[doc + uint64_t{1}])};
+      return Column::array(begin, offsets_[doc + uint64_t{1}]);
     }
     if (doc / 64 != word_) {
       present_ = column_.present_word(doc / 64);
@@ -137,9 +143,7 @@ class ColumnCursor {
   // Calls f(value) for each value of the document, ascending. Returns whether it has one.
   template <typename F>
   bool each_value(uint32_t doc, F&& f) {
-    constexpr uint64_t kFewValues = 16;
     const auto [begin, end] = indexes_of(doc);
-    if (end - begin > kFewValues) CancellationScope::spend(end - begin);
     for (uint64_t at = begin; at < end; ++at) f(column_.value_of(codes_[at]));
     return begin != end;
   }

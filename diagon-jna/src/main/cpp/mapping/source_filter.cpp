@@ -37,6 +37,7 @@ class PathPatterns {
   // Whether a pattern matches the path, or its part before a dot.
   bool matches(std::string_view path) const {
     for (size_t dot = path.find('.'); !names_.empty(); dot = path.find('.', dot + 1)) {
+      CancellationScope::spend(std::min(dot, path.size()));
       if (std::ranges::binary_search(names_, path.substr(0, dot))) return true;
       if (dot == std::string_view::npos) break;
     }
@@ -107,7 +108,7 @@ class SourceFiltering::Filter {
       const uint64_t steps = path_.size() * (includes_.steps_per_char() + excludes_.steps_per_char());
       if (steps > steps_left_) reject_argument("the patterns of [_source] are too many or too long for the document");
       steps_left_ -= steps;
-      CancellationScope::spend(steps);
+      CancellationScope::spend(steps + path_.size());
       const bool is_included = included || includes_.matches(path_);
       if ((is_included || value.is_object() || value.is_array()) && !excludes_.matches(path_)) {
         const size_t before = out_.size();

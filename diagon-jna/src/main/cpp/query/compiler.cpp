@@ -5,6 +5,7 @@
 
 #include "base/cancellation.h"
 #include "base/depth_guard.h"
+#include "base/event_loop.h"
 #include "query/cached_filter.h"
 #include "query/clauses/clauses.h"
 #include "query/clauses/text.h"
@@ -28,6 +29,27 @@ bool may_read_hidden_documents(const v1::Query& query) {
     case v1::Query::kTermsSet:
     case v1::Query::kKnn: return false;
     default: return true;
+  }
+}
+
+// See search/event_loop_rules.h.
+bool may_run_on_event_loop(const v1::Query& query) {
+  switch (query.kind_case()) {
+    case v1::Query::kMatchAll:
+    case v1::Query::kMatchNone:
+    case v1::Query::kTerm:
+    case v1::Query::kTerms:
+    case v1::Query::kIds:
+    case v1::Query::kExists:
+    case v1::Query::kRange:
+    case v1::Query::kPrefix:
+    case v1::Query::kBool:
+    case v1::Query::kConstantScore:
+    case v1::Query::kDisMax: return true;
+    case v1::Query::kMatch: return !query.match().has_fuzziness();
+    case v1::Query::kMatchPhrase: return query.match_phrase().slop() == 0;
+    case v1::Query::kMultiMatch: return !query.multi_match().match().has_fuzziness() && query.multi_match().slop() == 0;
+    default: return false;
   }
 }
 
@@ -102,6 +124,7 @@ WeightPtr Compiler::compile_kind(const v1::Query& query, float boost) {
   const DepthGuard guard("the query");
   if (const std::string* name = field_of(query); name && DerivedField::definition(context_, *name))
     return compile_derived(*this, query, boost);
+  if (!may_run_on_event_loop(query)) EventLoop::leave();
   switch (query.kind_case()) {
     case v1::Query::kMatchAll: return match_all_weight(snapshot(), boost);
     case v1::Query::kMatchNone: return match_none_weight();

@@ -4,6 +4,7 @@
 
 #include "analysis/ascii_scan.h"
 #include "analysis/tokenizers.h"
+#include "base/cancellation.h"
 #include "base/utf8.h"
 #include "segment/field_texts.h"
 
@@ -36,6 +37,7 @@ TextPhrase::TextPhrase(const FieldDef& field, const std::vector<std::vector<std:
 }
 
 bool TextPhrase::is_in(std::span<const std::string_view> texts) {
+  for (std::string_view text : texts) CancellationScope::spend(text.size());
   if (words_.empty() || texts.size() != 1) return is_in_tokens(texts);
   return is_in_bytes(texts[0]) || (!is_ascii(texts[0]) && is_in_tokens(texts));
 }
@@ -62,6 +64,7 @@ bool TextPhrase::is_in_bytes(std::string_view text) {
     const size_t end = end_of_words(text, at);
     if (end <= analyzed) continue;
     const std::string_view part = between_spaces(text, at, end);
+    CancellationScope::spend(part.size());
     if (part == last_match_) return true;
     if (is_in_tokens({&part, 1})) {
       last_match_ = part;
@@ -75,7 +78,9 @@ bool TextPhrase::is_in_bytes(std::string_view text) {
 size_t TextPhrase::end_of_words(std::string_view text, size_t at) const {
   at += words_[0].size();
   for (size_t slot = 1; slot < words_.size(); at += words_[slot++].size()) {
+    const size_t gap = at;
     while (at < text.size() && !is_ascii_alphanumeric(text[at])) ++at;
+    CancellationScope::spend(words_[slot - 1].size() + at - gap + words_[slot].size());
     if (!starts_with_folded(text.substr(at), words_[slot])) return 0;
   }
   return is_last_word_whole_ && at < text.size() && is_ascii_alphanumeric(text[at]) ? 0 : at;

@@ -14,6 +14,7 @@
 #include "query/percolate/documents.h"
 #include "query/profiler.h"
 #include "query/script/script.h"
+#include "search/event_loop_rules.h"
 #include "search/fetcher.h"
 #include "search/hybrid.h"
 #include "search/prefetch.h"
@@ -88,7 +89,6 @@ class MessageSpace {
   }
   template <typename Message>
   const Message& parse(std::string_view bytes) {
-    EventLoop::leave_if_large(bytes.size());
     auto& message = make<Message>();
     if (bytes.size() > INT32_MAX || !message.ParseFromArray(bytes.data(), static_cast<int>(bytes.size())))
       throw Error(ErrorCode::kIllegalArgument, "request is malformed, or nested too deeply");
@@ -206,6 +206,7 @@ bool run_suggesters(const QueryContext& context, const v1::ShardSearchRequest& r
 
 void search(const Snapshot& snapshot, std::string_view bytes, uint32_t ordinal, int64_t timeout_millis,
             const volatile int32_t* cancelled, const Answer& answer) {
+  leave_unless_simple_search(bytes);
   const SearchingThread searching;
   search_usage = {};
   const SearchUsage before = thread_usage();
@@ -278,6 +279,7 @@ void search(const Snapshot& snapshot, std::string_view bytes, uint32_t ordinal, 
 
 void fetch(const Snapshot& snapshot, std::string_view bytes, const uint32_t* docs, size_t count,
            const volatile int32_t* cancelled, const Answer& answer) {
+  leave_unless_simple_fetch(bytes);
   MessageSpace messages;
   const auto& spec = messages.parse<v1::FetchSpec>(bytes);
   MemoryBudget memory;

@@ -178,8 +178,10 @@ void TopFieldCollector::read_candidates(std::span<const uint32_t>& docs, const d
   }
   docs = {candidates_.data(), count};
   if (scores != nullptr) scores = candidate_scores_.data();
-  for (size_t f = 1; f < comparators_.size() && count != 0; ++f)
+  for (size_t f = 1; f < comparators_.size() && count != 0; ++f) {
+    CancellationScope::spend(count);
     segment_keys_[f]->keys(docs, scores, keys + f * batch_size_);
+  }
 }
 
 void TopFieldCollector::keep_first(Hits& hits, size_t count) {

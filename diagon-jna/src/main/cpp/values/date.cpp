@@ -105,6 +105,8 @@ DateFormat::DateFormat(std::string patterns, std::string locale)
                             : name == "epoch_millis"       ? Kind::kEpochMillis
                             : name == "epoch_second"       ? Kind::kEpochSecond
                                                            : Kind::kOther);
+    // A repeated format reads nothing new. So a date takes few steps here, however long the patterns are.
+    if (std::ranges::count(alternatives_, alternatives_.back()) > 1) alternatives_.pop_back();
   }
   if (!locale_.empty() || std::ranges::count(alternatives_, Kind::kOther) > 0)
     ask_library(std::nullopt, ZoneRules(), false);

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 
-#include "base/event_loop.h"
 #include "query/compiler.h"
 #include "query/percolate/needed_terms.h"
 #include "segment/write_buffer.h"
@@ -44,7 +43,6 @@ PercolatedDocuments::PercolatedDocuments(const QueryContext& outer,
                                          const google::protobuf::RepeatedPtrField<std::string>& documents) {
   std::shared_ptr<const Schema> schema(std::shared_ptr<const Schema>(), &outer.schema());  // not owned
   constexpr size_t kMaxNewFields = 5000;  // each one may cost a new schema
-  EventLoop::leave();
   WriteBuffer buffer;
   for (int i = 0; i < documents.size(); ++i) {
     try {

@@ -186,6 +186,7 @@ uint32_t BatchPhraseScorer::keep_docs_with_terms(uint32_t* docs, uint32_t count,
   std::array<uint32_t, kBatch> held;
   for (size_t t = first; t < end && count != 0; ++t) {
     Term& term = *terms_[t];
+    CancellationScope::spend(count);
     term.make_room(count);
     term.finder.locate(docs, count, term.places.get());
     uint32_t kept = 0;

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/cancellation.h"
 #include "query/scorers/term_scorer.h"
 #include "query/scorers/window_scorer.h"
 
@@ -56,6 +57,7 @@ void TermUnion::place(const TermPostings& term) {
 }
 
 void TermUnion::mark_rest(const TermPostings& term) {
+  CancellationScope::spend(term.doc_freq);
   const PostingsList list = field_.list(term);
   BitSet* bits = rest_.grow(list.doc_freq);
   uint32_t block = 0;

@@ -130,7 +130,7 @@ public final class NodeApi {
                 lifecycle.remote(),
                 lifecycle.scrubber());
 
-        ShortTasks shortTasks = new ShortTasks();
+        ShortTasks shortTasks = new ShortTasks(System::nanoTime);
 
         ScriptPool searchScripts = new ScriptPool(pools.searchScript(), scripts);
         this.queryPhase = new QueryPhase(

@@ -1,8 +1,13 @@
 package io.diagon.datanode.base.admission;
 
+import com.github.benmanes.caffeine.cache.Cache;
+import com.github.benmanes.caffeine.cache.Caffeine;
 import io.diagon.engine.NativeTexts;
 import io.diagon.error.Attempt;
+import io.diagon.memory.CurrentUser;
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 /**
@@ -29,7 +34,21 @@ public final class ShortTasks {
 
     private static final long MAX_MICROS = (1L << TIME_BITS) - 1;
 
+    /** Fifty times the engine's limit, so that few pauses of the process count. */
+    private static final Duration SLOW_TASK = Duration.ofMillis(500);
+
     private final AtomicLongArray entries = new AtomicLongArray(ENTRIES);
+    private final LongSupplier nanoTime;
+    private final Cache<String, Boolean> slowUsers;
+
+    public ShortTasks(LongSupplier nanoTime) {
+        this.nanoTime = nanoTime;
+        this.slowUsers = Caffeine.newBuilder()
+                .ticker(nanoTime::getAsLong)
+                .expireAfterWrite(Duration.ofMinutes(1))
+                .executor(Runnable::run)
+                .build();
+    }
 
     /** Combines two numbers to the number of a kind. */
     public static long kind(long one, long other) {
@@ -54,13 +73,25 @@ public final class ShortTasks {
 
     /**
      * Runs a task on the calling event loop. If the engine refuses it there, the next ones of its kind go to a pool.
+     * If it holds the loop, all tasks of its user do for a minute. So a missing check in the engine costs the others
+     * one task, and not one for each shard and request.
      */
     public <T> Attempt<T> tryOnEventLoop(long kind, Supplier<T> task) {
-        Attempt<T> attempt = Attempt.of(() -> NativeTexts.onEventLoop(task));
-        if (attempt.needs(Attempt.Threads.WORKERS)) {
-            entries.set(index(kind), kind & ~MAX_MICROS | REFUSED_MICROS);
+        if (slowUsers.getIfPresent(CurrentUser.name()) != null) {
+            return new Attempt.Again<>(Attempt.Threads.WORKERS);
         }
-        return attempt;
+        long start = nanoTime.getAsLong();
+        try {
+            Attempt<T> attempt = Attempt.of(() -> NativeTexts.onEventLoop(task));
+            if (attempt.needs(Attempt.Threads.WORKERS)) {
+                entries.set(index(kind), kind & ~MAX_MICROS | REFUSED_MICROS);
+            }
+            return attempt;
+        } finally {
+            if (nanoTime.getAsLong() - start > SLOW_TASK.toNanos()) {
+                slowUsers.put(CurrentUser.name(), true);
+            }
+        }
     }
 
     /** Updates the moving average of the kind without a lock, so a concurrent update may be lost. */

@@ -51,7 +51,7 @@ class QueryPhaseTest {
     private final ReaderLeases leases = new ReaderLeases(clock::get);
     private final OpenReaders readers = new OpenReaders(leases, _ -> true, _ -> 2, clock::get, new Ledger());
     private final WorkerPool pool = new WorkerPool("search", 1, 1);
-    private final ShortTasks shortTasks = new ShortTasks();
+    private final ShortTasks shortTasks = new ShortTasks(System::nanoTime);
     private final ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1);
 
     private final ScriptPool scripts =

@@ -5,14 +5,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.diagon.error.Attempt;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.CurrentUser;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 class ShortTasksTest {
     private static final long SHORT = TimeUnit.MICROSECONDS.toNanos(100);
     private static final long LONG = TimeUnit.MILLISECONDS.toNanos(20);
 
-    private final ShortTasks tasks = new ShortTasks();
+    private long nanos;
+    private final ShortTasks tasks = new ShortTasks(() -> nanos);
     private final long kind = ShortTasks.kind(1, 2);
 
     @Test
@@ -46,6 +49,18 @@ class ShortTasksTest {
         }
 
         assertThat(tasks.areShort(kind, 1)).isTrue();
+    }
+
+    @Test
+    void aUserWhoHeldTheEventLoopUsesThePoolForAMinute() {
+        Function<String, Boolean> stays = user ->
+                CurrentUser.call(user, () -> tasks.tryOnEventLoop(kind, () -> 1) instanceof Attempt.Done<Integer>);
+        CurrentUser.run("slow", () -> tasks.tryOnEventLoop(kind, () -> nanos += TimeUnit.SECONDS.toNanos(1)));
+
+        assertThat(stays.apply("slow")).isFalse();
+        assertThat(stays.apply("other")).isTrue();
+        nanos += TimeUnit.MINUTES.toNanos(2);
+        assertThat(stays.apply("slow")).isTrue();
     }
 
     @Test
