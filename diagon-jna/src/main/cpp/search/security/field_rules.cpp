@@ -100,24 +100,34 @@ FieldRules::FieldRules(v1::FieldRestriction rules)
 }
 
 v1::IndexMapping FieldRules::restrict_mapping(v1::IndexMapping mapping) const {
-  prune(*mapping.mutable_properties(), "");
+  std::set<std::string> hidden;
+  add_hidden_targets(mapping.properties(), "", hidden);
+  prune(*mapping.mutable_properties(), "", hidden);
   auto& derived = *mapping.mutable_derived();
   for (auto field = derived.begin(); field != derived.end();)
     field = mapped_.contains(field->first) ? std::next(field) : derived.erase(field);
   return mapping;
 }
 
-void FieldRules::prune(google::protobuf::RepeatedPtrField<v1::FieldMapping>& fields, const std::string& prefix) const {
+// The coordinator hides the targets of the hidden fields that it knows. The shard may have a newer mapping.
+void FieldRules::add_hidden_targets(const Fields& fields, const std::string& prefix,
+                                    std::set<std::string>& hidden) const {
+  for (const v1::FieldMapping& field : fields) {
+    if (!mapped_.contains(prefix + field.name())) hidden.insert(field.copy_to().begin(), field.copy_to().end());
+    add_hidden_targets(field.properties(), prefix + field.name() + ".", hidden);
+  }
+}
+
+void FieldRules::prune(Fields& fields, const std::string& prefix, const std::set<std::string>& hidden) const {
+  auto is_hidden = [&](const std::string& name) { return !mapped_.contains(name) || hidden.contains(name); };
   fields.erase(std::remove_if(fields.begin(), fields.end(),
-                              [&](const v1::FieldMapping& field) { return !mapped_.contains(prefix + field.name()); }),
+                              [&](const v1::FieldMapping& field) { return is_hidden(prefix + field.name()); }),
                fields.end());
   for (v1::FieldMapping& field : fields) {
-    prune(*field.mutable_properties(), prefix + field.name() + ".");
-    prune(*field.mutable_fields(), prefix + field.name() + ".");
+    prune(*field.mutable_properties(), prefix + field.name() + ".", hidden);
+    prune(*field.mutable_fields(), prefix + field.name() + ".", hidden);
     auto& targets = *field.mutable_copy_to();
-    targets.erase(std::remove_if(targets.begin(), targets.end(),
-                                 [&](const std::string& target) { return !mapped_.contains(target); }),
-                  targets.end());
+    targets.erase(std::remove_if(targets.begin(), targets.end(), is_hidden), targets.end());
   }
 }
 

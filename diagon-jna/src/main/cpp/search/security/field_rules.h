@@ -27,7 +27,10 @@ class FieldRules {
  private:
   class SourceWriter;
 
-  void prune(google::protobuf::RepeatedPtrField<v1::FieldMapping>& fields, const std::string& prefix) const;
+  using Fields = google::protobuf::RepeatedPtrField<v1::FieldMapping>;
+
+  void add_hidden_targets(const Fields& fields, const std::string& prefix, std::set<std::string>& hidden) const;
+  void prune(Fields& fields, const std::string& prefix, const std::set<std::string>& hidden) const;
   bool is_in_source(std::string_view path) const;
 
   v1::FieldRestriction rules_;

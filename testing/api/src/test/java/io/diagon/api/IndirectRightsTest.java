@@ -240,6 +240,51 @@ class IndirectRightsTest extends SecureClusterTest {
     }
 
     @Test
+    void anAliasLeadsNoDocumentsWithRulesToAnOwnMapping() {
+        Client eve = user("eve", """
+            {"cluster_permissions": ["*template*"], "index_permissions": [
+              {"index_patterns": ["eve*"], "allowed_actions": ["*"]},
+              {"index_patterns": ["ruled-*"], "allowed_actions": ["read", "indices:admin/aliases"],
+               "dls": "{\\"term\\": {\\"team\\": \\"sales\\"}}"}]}""");
+        String template = "{\"index_patterns\": [\"eve-later\"], \"aliases\": {\"%s\": {}}}";
+        eve.ok("PUT", "/eve1", "{\"aliases\": {\"eve-alias\": {}}}");
+        eve.ok("PUT", "/_template/eve", template.formatted("eve-next"));
+
+        assertThat(eve.status("PUT", "/eve1/_alias/ruled-2", "")).isEqualTo(403);
+        assertThat(eve.status("PUT", "/_template/eve", template.formatted("ruled-2")))
+                .isEqualTo(403);
+    }
+
+    @Test
+    void aHiddenFieldIsAnalyzedLikeAnUnmappedOne() {
+        ADMIN.ok("PUT", "/analyzed/_doc/1", "{\"shown\": 1, \"hidden\": 1}");
+        Client reader = user("analyzing", """
+            {"index_permissions": [{"index_patterns": ["analyzed"], "allowed_actions": ["*"], "fls": ["shown"]}]}""");
+        String body = "{\"field\": \"%s\", \"text\": \"A b\"}";
+
+        assertThat(reader.status("POST", "/analyzed/_analyze", body.formatted("shown")))
+                .isEqualTo(400);
+        assertThat(reader.ok("POST", "/analyzed/_analyze", body.formatted("hidden")))
+                .isEqualTo(ADMIN.ok("POST", "/analyzed/_analyze", body.formatted("unmapped")));
+    }
+
+    @Test
+    void theSlowLogShowsLookedUpValuesOnlyToReadersOfAllIndices() {
+        ADMIN.ok("PUT", "/slow", "{\"settings\": {\"search.slowlog.threshold.query.warn\": \"0ms\"}}");
+        ADMIN.ok("PUT", "/slow/_doc/1?refresh", "{\"word\": \"confidential\"}");
+        ADMIN.ok("POST", "/slow/_search", """
+            {"query": {"terms": {"word": {"index": "slow", "id": "1", "path": "word"}}}}""");
+        Client operator = user("operator", "{\"cluster_permissions\": [\"*/top_queries\"]}");
+
+        Poll.until(
+                "the slow log has the search",
+                () -> ADMIN.ok("GET", "/_console/slow_log", "").toString().contains("confidential"));
+        assertThat(operator.ok("GET", "/_console/slow_log", "").toString())
+                .contains("slow")
+                .doesNotContain("confidential");
+    }
+
+    @Test
     void aSharedAliasOpensNeitherItsWriteIndexNorItsName() {
         Client tenant = user("sharing", """
             {"index_permissions": [{"index_patterns": ["sharing*"], "allowed_actions": ["*"]}]}""");

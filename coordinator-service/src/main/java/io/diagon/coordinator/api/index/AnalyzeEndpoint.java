@@ -14,6 +14,7 @@ import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.error.SearchException;
+import io.diagon.index.FieldTypes;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.AnalysisComponent;
 import io.diagon.protocol.mapping.AnalysisSettings;
@@ -50,6 +51,11 @@ final class AnalyzeEndpoint implements RestEndpoint {
         ClusterState state = request.view(commands.state());
         IndexMetadata index =
                 request.hasVariable("index") ? IndexParameters.first(state, request.variable("index")) : null;
+        if (index != null
+                && request.access().hidesFields(index)
+                && FieldTypes.find(index.getMapping().getPropertiesList(), analyze.getField()) == null) {
+            analyze.clearField(); // the engine knows the hidden fields too
+        }
         setLimits(analyze, index == null ? Map.of() : index.getSettingsMap());
         AnalyzeResponse response = client.analyze(state, index, analyze.build());
         return !response.getJson().isEmpty()

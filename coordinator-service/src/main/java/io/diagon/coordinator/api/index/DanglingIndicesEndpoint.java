@@ -111,7 +111,11 @@ final class DanglingIndicesEndpoint implements RestEndpoint {
             throw invalid("data nodes may have newer copies of [" + index.getName()
                     + "]; import these without [repository], or give them up with [ignore_disks=true]");
         }
-        commands.execute(ClusterCommand.newBuilder().setImportIndex(index), TimeoutParameters.master(request));
+        request.access().to(Action.CREATE_INDEX).checkName(commands.state(), index.getName());
+        request.access()
+                .checkAliasesOfNew(index.getName(), index.getAliasesMap().keySet());
+        commands.as(request.access())
+                .execute(ClusterCommand.newBuilder().setImportIndex(index), TimeoutParameters.master(request));
         return accepted();
     }
 

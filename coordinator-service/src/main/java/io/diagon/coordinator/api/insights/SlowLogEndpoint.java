@@ -5,6 +5,7 @@ import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.NodeClient;
 import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.protocol.cluster.Node;
@@ -26,16 +27,18 @@ final class SlowLogEndpoint implements RestEndpoint {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.get("/_console/slow_log", Action.TOP_QUERIES, _ -> get());
+        routes.get("/_console/slow_log", Action.TOP_QUERIES, this::get);
     }
 
-    private RestResponse get() {
+    /** The details have the documents that a search has looked up, so only a reader of all indices gets them. */
+    private RestResponse get(RestRequest request) {
+        boolean hasDetails = request.access().to(Action.SEARCH).isUnrestricted();
         Map<Node, NodeClient.Outcome<SlowLogEntries>> nodes = stats.slowLogs(watcher.current());
         return RestResponse.object(json -> nodes.forEach((node, outcome) -> {
             json.writeName(node.getName());
             if (outcome instanceof NodeClient.Answered<SlowLogEntries>(SlowLogEntries log)) {
                 json.writeStartArray();
-                log.getEntriesList().forEach(entry -> write(entry, json));
+                log.getEntriesList().forEach(entry -> write(entry, hasDetails, json));
                 json.writeEndArray();
             } else {
                 json.writeNull();
@@ -43,7 +46,7 @@ final class SlowLogEndpoint implements RestEndpoint {
         }));
     }
 
-    private static void write(SlowLogEntries.Entry entry, JsonGenerator json) {
+    private static void write(SlowLogEntries.Entry entry, boolean hasDetails, JsonGenerator json) {
         json.writeStartObject();
         json.writeNumberProperty("millis", entry.getMillis());
         json.writeStringProperty("type", entry.getType());
@@ -51,7 +54,7 @@ final class SlowLogEndpoint implements RestEndpoint {
         json.writeStringProperty("index", entry.getShard().getIndexName());
         json.writeNumberProperty("shard", entry.getShard().getNumber());
         json.writeNumberProperty("took_nanos", entry.getTookNanos());
-        json.writeStringProperty("details", entry.getDetails());
+        json.writeStringProperty("details", hasDetails ? entry.getDetails() : "");
         json.writeStringProperty("opaque_id", entry.getOpaqueId());
         json.writeStringProperty("trace_id", entry.getTraceId());
         json.writeEndObject();

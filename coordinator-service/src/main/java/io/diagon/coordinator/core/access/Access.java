@@ -174,9 +174,11 @@ public record Access(
 
     /**
      * Checks an alias that is added to an index or removed from it. Permissions on an alias apply to its indices, so
-     * the alias must not give the user any that the index does not.
+     * the alias must not give the user any that the index does not. It must have no rules for the user either: others
+     * write to its name, and the mapping of the index decides what a rule hides.
      */
     public void checkAlias(String alias, IndexMetadata index) {
+        checkDefinition(() -> IndexMetadata.newBuilder().setName(alias).build());
         Privileges privileges = user.privileges();
         if (!privileges.permits(Action.CHANGE_ALIASES, alias)) {
             throw to(Action.CHANGE_ALIASES).denied(alias);
@@ -197,7 +199,8 @@ public record Access(
     public void checkAliasOfTemplate(String alias, String pattern) {
         Privileges privileges = user.privileges();
         String names = alias.replace("{index}", pattern);
-        boolean mayBeGuarded = Wildcards.isPattern(names) && Wildcards.overlap(names, ".*");
+        checkDefinition(() -> IndexMetadata.newBuilder().setName(names).build());
+        boolean mayBeGuarded = Wildcards.isPattern(names) && (privileges.hasRules() || Wildcards.overlap(names, ".*"));
         if (mayBeGuarded
                 ? !privileges.isUnrestricted(Action.CHANGE_ALIASES)
                 : !privileges.permits(Action.CHANGE_ALIASES, names)) {
@@ -327,6 +330,11 @@ public record Access(
     /** A query tells about the documents that it runs on. So an action that reads none runs it only if this holds. */
     public boolean maySearch(IndexMetadata index) {
         return user.privileges().permits(Action.SEARCH, index);
+    }
+
+    /** Whether a role hides fields of the index. */
+    public boolean hidesFields(IndexMetadata index) {
+        return !isUnrestricted() && !user.privileges().rules(index).fields().isEmpty();
     }
 
     /** Whether the user sees hashes instead of some texts of the index. */

@@ -22,6 +22,7 @@ final class DefinitionPermission {
             case ROLLOVER -> checkIfDefined(state, command.getRollover().getIndex(), access);
             case RESIZE -> check(state, namesOf(command.getResize().getTarget()), access);
             case RESTORE -> command.getRestore().getIndicesList().forEach(index -> check(state, index, access));
+            case IMPORT_INDEX -> check(state, command.getImportIndex(), access);
             default -> {}
         }
     }

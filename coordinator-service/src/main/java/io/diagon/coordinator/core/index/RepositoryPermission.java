@@ -40,6 +40,7 @@ final class RepositoryPermission {
             case ROLLOVER -> Stream.of(command.getRollover().getIndex().getSettingsMap());
             case RESIZE -> ofResize(state, command.getResize());
             case RESTORE -> ofRestore(state, command.getRestore());
+            case IMPORT_INDEX -> Stream.of(command.getImportIndex().getSettingsMap());
             default -> Stream.empty();
         };
     }
