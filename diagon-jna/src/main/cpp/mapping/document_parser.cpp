@@ -256,7 +256,9 @@ class DocumentWalker {
   // Throws if a parent of the path is a field, because fields cannot contain fields.
   void check_parents(const std::string& path) const {
     if (is_flat(path)) return;
-    for (size_t dot = path.find('.'); dot != std::string::npos; dot = path.find('.', dot + 1)) {
+    int levels = 0;
+    for (size_t dot = path.find('.'); dot != std::string::npos && ++levels <= kMaxMappedLevels;
+         dot = path.find('.', dot + 1)) {
       std::string above = path.substr(0, dot);
       const FieldDef* field = schema_.find(above);
       if (field == nullptr) continue;
@@ -270,8 +272,9 @@ class DocumentWalker {
   // A dotted name opens no nested document on its way, so its value would belong to a document of the wrong level.
   void reject_nested_parents(std::string_view path, std::string_view name) const {
     if (schema_.nested().empty()) return;
-    for (size_t dot = path.find('.', path.size() - name.size()); dot != std::string::npos;
-         dot = path.find('.', dot + 1)) {
+    int levels = 0;
+    for (size_t dot = path.find('.', path.size() - name.size());
+         dot != std::string::npos && ++levels <= kMaxMappedLevels; dot = path.find('.', dot + 1)) {
       const ObjectDef* above = schema_.object(path.substr(0, dot));
       if (above == nullptr || above->nested == nullptr || above->nested->path.size() != dot) continue;
       throw Error(ErrorCode::kMapperParsing,

@@ -7,6 +7,9 @@
 
 namespace diagon {
 
+// No mapping is deeper. A name may have thousands of dots, and each lookup reads the path up to its dot.
+inline constexpr int kMaxMappedLevels = 100;
+
 // A document that cannot be parsed, for this reason.
 Error failed_to_parse(ErrorCode code, const std::string& why);
 

@@ -1,5 +1,6 @@
 // Over 400 lines, because the definition of a field and of its hidden multi-fields is built in one pass.
 #include "mapping/schema.h"
+#include "mapping/field_names.h"
 
 #include <simdjson.h>
 
@@ -487,6 +488,10 @@ const ObjectDef* Schema::object(std::string_view path) const {
 }
 
 std::string_view Schema::owner(std::string_view path) const {
+  size_t end = path.find('.');
+  for (int levels = 0; levels < kMaxMappedLevels && end != std::string_view::npos; ++levels)
+    end = path.find('.', end + 1);
+  path = path.substr(0, end);
   do {
     size_t dot = path.rfind('.');
     path = path.substr(0, dot == std::string_view::npos ? 0 : dot);
@@ -525,6 +530,8 @@ std::shared_ptr<const Schema> schema_of(const v1::ShardConfig& config) {
 
 void check_definition(const v1::ShardConfig& config) {
   auto schema = schema_of(config);
+  if (const auto& repeated = schema->repeated_names(); !repeated.empty())
+    throw Error(ErrorCode::kMapperParsing, "Field [" + *repeated.begin() + "] is defined more than once");
   for (const auto& [name, field] : schema->fields()) check_contexts(*schema, field);
   for (const std::string& format : config.mapping().dynamic_date_formats()) DateFormat{format};
   for (const auto& given : config.mapping().dynamic_templates()) {

@@ -100,6 +100,15 @@ class OddSourceTest extends SharedClusterTest {
     }
 
     @Test
+    void noParentOfAJoinTakesTheNameOfFilteredFielddata() {
+        assertBadRequest("PUT", "/colliding", """
+            {"mappings": {"properties": {
+              "j#a": {"type": "text", "fielddata": true, "fielddata_frequency_filter": {"min": 0, "max": 5}},
+              "j": {"type": "join", "relations": {
+                "a.{\\"min\\":0.0,\\"max\\":5.0,\\"min_segment_size\\":0}.": "c"}}}}}""", "more than once");
+    }
+
+    @Test
     void percolatedDocumentsGiveANameNoSecondType() {
         rest.put("/two-types", """
             {"mappings": {"disable_objects": true, "properties": {"q": {"type": "percolator"}},
