@@ -83,6 +83,7 @@ void check_process(size_t wanted) {
   if (!is_guarded) return;
   CancellationScope::check();
   GroupMemory& own = open_group_memory();
+  if (guarded_work == Work::kBackground && own.bytes() + wanted > limit / 32) limit -= limit / 8;
   if (own.is_revoked() || own.exceeds_enforced_share(wanted)) throw std::bad_alloc();
   // The allocator keeps freed memory, which must not count against a request.
   while (!fits() && (malloc_trim(0) == 0 || !fits())) {

@@ -20,7 +20,7 @@ inline constexpr const char* kMemoryExhausted =
 class AllocationGuard {
  public:
   // Only a request loses its memory to another group. Essential work may exceed the limit by a sixteenth, so that
-  // large requests do not make it fail.
+  // large requests do not make it fail. Large background work leaves an eighth to the writes and searches of others.
   enum class Work { kRequest, kBackground, kEssential };
 
   explicit AllocationGuard(Work work = Work::kRequest) noexcept;

@@ -23,6 +23,7 @@ class GroupMemory {
     const int64_t sum = bytes_.load(std::memory_order_relaxed) + bytes;
     bytes_.store(sum < 0 ? 0 : sum, std::memory_order_relaxed);
   }
+  uint64_t bytes() const noexcept { return static_cast<uint64_t>(bytes_.load(std::memory_order_relaxed)); }
   // Whether the request has to fail, because another group needs its memory.
   bool is_revoked() const noexcept { return is_revoked_.load(std::memory_order_relaxed); }
   bool exceeds_enforced_share(uint64_t wanted) const noexcept;

@@ -26,7 +26,8 @@ void MemoryBudget::reserve(uint64_t bytes, const char* what) {
   // Large requests can fill the limit. A small one passes anyway, so each thread may exceed the limit by this share.
   const bool is_small = used() + bytes <= allowed / 256;
   while (allowed != 0 && !is_small) {
-    const uint64_t total = native_memory::total() + bytes;
+    // One merge may need more than the limit, for minutes. The AllocationGuard keeps merges within the process.
+    const uint64_t total = native_memory::total() - native_memory::bytes(MemoryCategory::kMerges) + bytes;
     if (total <= allowed) break;
     if (!AllocationGuard::reclaim(bytes)) too_large("parent", what, allowed);
   }

@@ -39,8 +39,10 @@ class FieldBuffer {
   void add(uint32_t doc, const ParsedDocuments::Value& value, const ParsedDocuments& documents);
 
   const TermTable& terms() const noexcept { return terms_; }
+  // Includes the links that write() needs for a graph. They can be a thousand times as large as their vectors.
   size_t memory_bytes() const noexcept {
-    return terms_.memory_bytes() + log_.memory_bytes() + lengths_.size() + vectors_.size() +
+    const size_t links = vector_type_ ? vector_docs_.size() * vector_type_->degree * sizeof(uint32_t) : 0;
+    return terms_.memory_bytes() + log_.memory_bytes() + lengths_.size() + vectors_.size() + links +
            values_.size() * sizeof(DocValue);
   }
   // Returns the keys that index.sort compares documents by.

@@ -11,6 +11,7 @@
 #include "segment/query_cache.h"
 #include "shard/segment_stats.h"
 #include "store/directory.h"
+#include "store/page_cache.h"
 
 namespace diagon {
 namespace {
@@ -210,6 +211,7 @@ void Shard::write_frozen() {
     FileWriter file(path, &refresh_rate_);
     SectionWriter sections(file);
     try {
+      const CachePin::Pause unpinned;  // a graph may take minutes, and a pin stops the eviction for all shards
       const AllocationGuard guard(AllocationGuard::Work::kEssential);
       old_to_new = documents.write_segment(merge_options_.sort, record_options(frozen_->segments), sections);
       sections.finish();

@@ -40,6 +40,13 @@ class ThreadPin {
   void leave() noexcept {
     if (--depth_ == 0) start_.store(UINT64_MAX, std::memory_order_release);
   }
+  uint32_t suspend() noexcept {
+    start_.store(UINT64_MAX, std::memory_order_release);
+    return std::exchange(depth_, 0);
+  }
+  void resume(uint32_t depth) noexcept {
+    if ((depth_ = depth) != 0) start_ = clock_.load();
+  }
   static uint64_t tick() noexcept { return clock_++; }
   static uint64_t oldest() {
     const std::lock_guard lock(mutex_);
@@ -87,6 +94,8 @@ std::string write_failure(const std::string& path, int error) {
 
 CachePin::CachePin() { thread_pin.enter(); }
 CachePin::~CachePin() { thread_pin.leave(); }
+CachePin::Pause::Pause() : depth_(thread_pin.suspend()) {}
+CachePin::Pause::~Pause() { thread_pin.resume(depth_); }
 
 PageCache::File::~File() { ::unlink(path.c_str()); }
 

@@ -34,6 +34,17 @@ class CachePin {
   CachePin();
   ~CachePin();
   CachePin(const CachePin&) = delete;
+
+  // Suspends the pins of the thread, for long work on local data. The pages that it has needed before may be evicted.
+  class Pause {
+   public:
+    Pause();
+    ~Pause();
+    Pause(const Pause&) = delete;
+
+   private:
+    uint32_t depth_;
+  };
 };
 
 // Keeps parts of remote files on the local disk, as chunks of sparse files. It starts empty. Thread-safe.

@@ -9,7 +9,8 @@ namespace {
 constexpr uint32_t kNoLink = Graph::kNoLink;
 // A graph is kept only if this share of its nodes is. Otherwise too many of its links would be repaired ones.
 constexpr double kMinKeptShare = 0.6;
-constexpr uint32_t kNodesPerCheck = 256;
+// With the largest degree, one node can take 500 million distances.
+constexpr uint64_t kDistancesPerCheck = 1 << 18;
 
 class GraphBuilder {
  public:
@@ -28,7 +29,7 @@ class GraphBuilder {
     for (uint32_t old = 0; old < input.graph.count; ++old) {
       const uint32_t node = input.old_to_new[old];
       if (node == kNoLink) continue;
-      count_work();
+      count_work(degree_);
       inserted_.set(node);
       if (starts_.empty()) starts_.push_back(node);
       std::ranges::copy(new_neighbors(input, old), slots(node).begin());
@@ -79,8 +80,10 @@ class GraphBuilder {
  private:
   std::span<uint32_t> slots(uint32_t node) { return {links_.data() + size_t{node} * degree_, degree_}; }
 
-  void count_work() {
-    if (++work_ % kNodesPerCheck == 0) check_();
+  void count_work(uint64_t distances) {
+    if ((work_ += distances) < kDistancesPerCheck) return;
+    work_ = 0;
+    check_();
   }
 
   // The live neighbors of a node of an input, by their new ordinals.
@@ -101,6 +104,7 @@ class GraphBuilder {
   }
 
   std::vector<Neighbor> by_distance(uint32_t node, std::span<const uint32_t> others) {
+    count_work(others.size());
     other_.assign(codes_, node);
     distances_.resize(others.size());
     other_.distances(codes_, others, distances_.data());
@@ -131,6 +135,7 @@ class GraphBuilder {
     for (Neighbor candidate : candidates) ordinals_.push_back(candidate.ordinal());
     distances_.resize(candidates.size());
     for (size_t next = 0, end = candidates.size(); next < end && next < degree_; ++next) {
+      count_work(end - next);
       out[next] = ordinals_[next];
       other_.assign(codes_, out[next]);
       other_.distances(codes_, std::span(ordinals_).subspan(next + 1, end - next - 1), distances_.data() + next + 1);
@@ -147,7 +152,7 @@ class GraphBuilder {
   }
 
   std::vector<Neighbor>& find_nearest(uint32_t node, std::span<const uint32_t> starts) {
-    count_work();
+    count_work(uint64_t{ef_construction_} * degree_);
     query_.assign(codes_, node);
     search_.run(query_, starts, ef_construction_);
     std::ranges::sort(search_.found());
@@ -206,7 +211,7 @@ class GraphBuilder {
   BitSet inserted_;
   std::vector<uint32_t> starts_;  // inserted nodes where searches begin
   GraphSearch search_;
-  uint32_t work_ = 0;
+  uint64_t work_ = 0;
 
   CodeQuery query_, other_;
   std::vector<uint32_t> ordinals_;

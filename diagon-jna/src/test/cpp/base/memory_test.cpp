@@ -46,8 +46,9 @@ TEST_F(MemoryTest, TrackedMemoryAddsUpAndIsReleased) {
 
 TEST_F(MemoryTest, ARequestFailsIfTheProcessExceedsTheLimit) {
   native_memory::set_limit(1000);
-  TrackedMemory merge(MemoryCategory::kMerges);
-  merge.set(900);
+  TrackedMemory cache(MemoryCategory::kQueryCache), merge(MemoryCategory::kMerges);
+  cache.set(900);
+  merge.set(5000);  // refuses no request
   MemoryBudget request(500);
   request.reserve(100, "buckets");
   try {
@@ -59,7 +60,7 @@ TEST_F(MemoryTest, ARequestFailsIfTheProcessExceedsTheLimit) {
                  "[parent] Data too large, data for [buckets] would be larger than the limit of "
                  "[1000b]");
   }
-  merge.set(0);
+  cache.set(0);
   request.reserve(400, "buckets");
   EXPECT_THROW(request.reserve(1, "buckets"), Error);  // exceeds the limit of the request
   EXPECT_EQ(native_memory::bytes(MemoryCategory::kRequests), 500u);
@@ -262,6 +263,32 @@ TEST_F(MemoryTest, MemoryThatIsAllocatedAndNotTouchedCounts) {
   std::vector<char> first, second;
   first.reserve(200 << 20);
   EXPECT_THROW(second.reserve(200 << 20), std::bad_alloc);
+}
+
+TEST_F(MemoryTest, ALargeMergeLeavesRoomForOthers) {
+  const uint64_t room = uint64_t{8} << 30;
+  AllocationGuard::set_process_limit(resident_bytes() + room);
+  const auto admit = [](AllocationGuard::Work work, uint64_t bytes) {
+    const AllocationGuard guard(work);
+    AllocationGuard::admit(bytes);
+  };
+  EXPECT_NO_THROW(admit(AllocationGuard::Work::kRequest, room / 10 * 9));
+  EXPECT_THROW(admit(AllocationGuard::Work::kBackground, room / 10 * 9), std::bad_alloc);
+}
+
+TEST_F(MemoryTest, ABufferPaysForTheGraphOfItsVectors) {
+  TemporaryDirectory directory;
+  v1::ShardConfig config;
+  auto* field = config.mutable_mapping()->add_properties();
+  field->set_name("v");
+  field->set_type(v1::KNN_VECTOR);
+  field->mutable_vector()->set_dimension(1);
+  field->mutable_vector()->set_m(512);
+  field->mutable_vector()->set_ef_construction(100);
+  field->mutable_vector()->set_space_type(v1::L2);
+  Shard shard(directory.path(), config);
+  shard.write(batch_of("{\"v\":[1]}", 1000));
+  EXPECT_GT(native_memory::bytes(MemoryCategory::kWriteBuffers), 4'000'000u);
 }
 
 TEST_F(MemoryTest, AGetCountsAllMembersOfItsDocuments) {
