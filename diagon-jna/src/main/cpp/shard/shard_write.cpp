@@ -106,14 +106,15 @@ void admit_for_owner(const v1::WriteBatch& batch, Shard& shard, std::mutex& stat
 }
 
 // Whether a primary applies the next operation in the same call. Otherwise the host logs the results and calls again.
-bool may_go_on(size_t definition_bytes) {
+bool may_go_on(size_t definition_bytes, std::chrono::steady_clock::time_point start) {
   constexpr size_t kMaxDefinitionBytes = 1 << 20;
+  constexpr std::chrono::seconds kMaxTime{1};  // the other writers of the shard wait
   try {
     AllocationGuard::admit_growth();
   } catch (const std::bad_alloc&) {
     return false;
   }
-  return definition_bytes < kMaxDefinitionBytes;
+  return definition_bytes < kMaxDefinitionBytes && std::chrono::steady_clock::now() - start < kMaxTime;
 }
 
 }  // namespace
@@ -141,11 +142,12 @@ v1::WriteBatchResult Shard::write(v1::WriteBatch batch, QueryIndexer index_query
   v1::WriteBatchResult results;
   FailureWriter failures;
   Parsing parsing{prepared, index_query, {}};
-  if (has_remote_segments_) load_ids(ids_of(batch.operations()));
   refresh_if_full(max_bytes);  // fails before anything is written
+  if (has_remote_segments_) load_ids(ids_of(batch.operations()));
   if (batch.origin() == v1::PRIMARY && replayed_.schema) replayed_ = {};
   bool may_refresh = true;
   size_t definition_bytes = 0;
+  const auto start = std::chrono::steady_clock::now();
   for (auto& operation : *batch.mutable_operations()) {
     if (batch.origin() == v1::HISTORY && !operation.definition().empty() && operation.definition() != replayed_.bytes)
       replayed_ = LoggedDefinition::parse(operation.definition(), *schema(), name_.index);
@@ -175,7 +177,7 @@ v1::WriteBatchResult Shard::write(v1::WriteBatch batch, QueryIndexer index_query
       may_refresh = false;  // the batch is in the buffer; the next one fails
     }
     definition_bytes += result.definition().size();
-    if (batch.origin() == v1::PRIMARY && !may_go_on(definition_bytes)) break;
+    if (batch.origin() == v1::PRIMARY && !may_go_on(definition_bytes, start)) break;
   }
   if (results.has_mapping_update() && batch.origin() == v1::PRIMARY && !has_remote_segments_) {
     const auto exists = [&](const std::string& id) {

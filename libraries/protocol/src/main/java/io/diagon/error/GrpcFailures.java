@@ -62,10 +62,11 @@ public final class GrpcFailures {
                 .asRuntimeException(trailers);
     }
 
-    /** Keeps only the code, the index and the start of the reason. */
+    /** Keeps only the code, the type, the index and the start of the reason. */
     public static Failure shortened(Failure failure, int reasonLength) {
         return Failure.newBuilder()
                 .setCode(failure.getCode())
+                .setType(truncated(failure.getType(), MAX_NAME_LENGTH))
                 .setReason(truncated(failure.getReason(), reasonLength))
                 .setIndexName(truncated(failure.getIndexName(), MAX_NAME_LENGTH))
                 .build();

@@ -16,6 +16,7 @@ public final class MessageHeap {
     public static final int OBJECT_BYTES = 48;
 
     private static final int MEMBER_BYTES = 3;
+    private static final int LARGE_BYTES = 8 << 10;
 
     private MessageHeap() {}
 
@@ -24,6 +25,11 @@ public final class MessageHeap {
         long encodedBytes = Integer.toUnsignedLong(message.getSerializedSize());
         memory.add(encodedBytes, label);
         memory.add(of(message) - encodedBytes, label);
+    }
+
+    /** The heap of a parsed message beyond its bytes. 0 for a small one, which is not worth reading twice. */
+    public static long objectsIfLarge(Descriptor type, ByteString encoded) {
+        return encoded.size() < LARGE_BYTES ? 0 : of(type, encoded) - 2L * encoded.size();
     }
 
     /** Encodes the message, which is faster than reflection. */

@@ -1,7 +1,9 @@
 package io.diagon.memory;
 
 import io.diagon.error.ErrorCode;
+import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.common.Failure;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -10,6 +12,11 @@ import java.util.function.ToLongFunction;
 /** The heap that one request has reserved in the breaker. {@link #close} releases it. Thread-safe. */
 public final class RequestMemory implements MemoryAccount, AutoCloseable {
 
+    /** The failures of a request may take so many encoded bytes, and {@link #MEAN_FAILURE_BYTES} more for each one. */
+    private static final long FIRST_FAILURE_BYTES = 128 << 10;
+
+    private static final long MEAN_FAILURE_BYTES = 512;
+
     private final RequestBreaker breaker;
     private final List<RequestMemory> parts = new ArrayList<>();
     private final List<Runnable> onClose = new ArrayList<>();
@@ -17,6 +24,7 @@ public final class RequestMemory implements MemoryAccount, AutoCloseable {
     private final CompletableFuture<Boolean> abandoned = new CompletableFuture<>();
     private long held;
     private long released;
+    private long failureRoom = FIRST_FAILURE_BYTES;
     private boolean closed;
 
     RequestMemory(RequestBreaker breaker, String user) {
@@ -52,6 +60,24 @@ public final class RequestMemory implements MemoryAccount, AutoCloseable {
         }
         breaker.add(user, bytes, label);
         held += bytes;
+    }
+
+    /**
+     * Also shortens the failure if those before it were long. The receiver of a response has paid by the number of its
+     * items, and cannot refuse the results of writes.
+     */
+    @Override
+    public Failure paid(Failure failure) {
+        return takeFailureRoom(failure.getSerializedSize())
+                ? MemoryAccount.super.paid(failure)
+                : GrpcFailures.shortened(failure, SHORT_FAILURE_BYTES);
+    }
+
+    private synchronized boolean takeFailureRoom(long bytes) {
+        failureRoom += MEAN_FAILURE_BYTES;
+        boolean fits = bytes <= failureRoom;
+        failureRoom -= fits ? bytes : MEAN_FAILURE_BYTES;
+        return fits;
     }
 
     /** Returns bytes that {@link #add} has reserved. */

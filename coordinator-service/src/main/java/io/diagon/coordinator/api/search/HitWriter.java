@@ -25,8 +25,9 @@ import io.diagon.protocol.search.SortValue;
 import io.diagon.protocol.search.TopHits;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
-import java.util.IdentityHashMap;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.SerializableString;
@@ -274,8 +275,8 @@ final class HitWriter {
     /** Writes {@code sort}: the sort values of a hit, in the format that {@code search_after} accepts. */
     private static final class SortValueWriter {
         private final List<SortField> fields;
-        /** By shard, because a field can have different types in different indices. */
-        private final IdentityHashMap<TopHits, List<ValueFormatter>> texts = new IdentityHashMap<>();
+        /** A field can have different types in different indices. */
+        private final Map<List<ValueFormat>, List<ValueFormatter>> texts = new HashMap<>();
 
         private final JsonGenerator json;
 
@@ -300,7 +301,8 @@ final class HitWriter {
         }
 
         private ValueFormatter text(int field, TopHits hits) {
-            return texts.computeIfAbsent(hits, this::formats).get(field);
+            return texts.computeIfAbsent(hits.getSortFormatsList(), _ -> formats(hits))
+                    .get(field);
         }
 
         private List<ValueFormatter> formats(TopHits hits) {

@@ -165,6 +165,7 @@ class MultiSearchEndpoint implements RestEndpoint {
             SearchResponseWriter.Style style = line.parameters().style("");
             return SearchResponseWriter.render(searches.start(search).finish(), style, true);
         } catch (SearchPhaseException failure) {
+            failure.failures().forEach(ofShard -> whole.addFailure(ofShard.failure()));
             return ShardFailureWriter.response(failure);
         } catch (SearchException failure) {
             whole.addFailure(failure.toFailure());

@@ -182,8 +182,12 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
         begun = true;
         part.close();
         part = breaker.open();
+        long start = System.nanoTime();
         for (int runs = 0;
-                runs < PART_RUNS && !isDone() && part.bytes() + 2 * definitionBytes < 2 * PART_BYTES;
+                runs < PART_RUNS
+                        && !isDone()
+                        && part.bytes() + 2 * definitionBytes < 2 * PART_BYTES
+                        && (runs == 0 || DynamicMappingWriter.isInTime(start));
                 runs++) {
             try (RequestMemory sources = breaker.open()) {
                 next = run(next, endOfRun(next), sources);
@@ -409,7 +413,8 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
                     shard.id(),
                     mapping -> pool.run(() -> engine.applyMapping(mapping)),
                     request(withoutPrepared(positions, batch)),
-                    this::call);
+                    this::call,
+                    response);
         } finally {
             shard.counters().delete.end(deletes);
             shard.counters().index.end(batch.size() - deletes);
@@ -422,10 +427,6 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
             WriteResult result = written.get(i);
             if (result.getOutcome() != WriteResult.Outcome.FAILED) {
                 applied.add(logged(batch.get(i), result));
-            } else {
-                result = result.toBuilder()
-                        .setFailure(response.paid(result.getFailure()))
-                        .build();
             }
             if (!result.getDefinition().isEmpty()) {
                 definitionBytes += result.getDefinition().size();

@@ -4,6 +4,7 @@ import io.diagon.datanode.base.format.FileFormat;
 import io.diagon.engine.ShardEngine;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.common.Failure;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.mapping.FieldMapping;
@@ -13,6 +14,7 @@ import io.diagon.protocol.write.WriteBatchResult;
 import io.diagon.protocol.write.WriteOperation;
 import io.diagon.protocol.write.WriteOrigin;
 import io.diagon.protocol.write.WriteResult;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;
@@ -29,6 +31,8 @@ public final class DynamicMappingWriter {
     /** The result of the first document of each new mapping has that whole mapping, for the log. */
     private static final int MAX_DEFINITION_BYTES = 4 << 20;
 
+    private static final Duration MAX_LOCK_TIME = Duration.ofSeconds(1);
+
     private final BiFunction<ShardId, IndexMapping, IndexMapping> mappings;
 
     /** @param mappings adds fields to the mapping of the index of a shard, and returns the new mapping */
@@ -41,16 +45,18 @@ public final class DynamicMappingWriter {
      * master answers, the document and all later ones fail. Documents with {@link WriteOrigin#HISTORY} are written
      * without the rejected fields. If a later call of the engine fails, the operations that are in the engine keep
      * their results, because the log needs them. A primary gets only the first results if these have large
-     * definitions. It logs them, and calls again.
+     * definitions, or have taken long. It logs them, and calls again.
      *
      * @param write calls the engine
+     * @param memory pays for the failures
      * @throws SearchException if the first call fails, or the engine is unusable
      */
     public List<WriteResult> write(
             ShardId shard,
             Consumer<IndexMapping> applyMapping,
             WriteBatch batch,
-            Function<WriteBatch, WriteBatchResult> write) {
+            Function<WriteBatch, WriteBatchResult> write,
+            MemoryAccount memory) {
         int count = batch.getOperationsCount();
         List<WriteResult> results = new ArrayList<>(count);
         boolean refused = false;
@@ -58,8 +64,11 @@ public final class DynamicMappingWriter {
         int stopped = -1;
         IndexMapping proposed = null;
         long definitionBytes = 0;
+        long start = System.nanoTime();
         while (results.size() < count
-                && (definitionBytes < MAX_DEFINITION_BYTES || batch.getOrigin() != WriteOrigin.PRIMARY)) {
+                && (results.isEmpty()
+                        || batch.getOrigin() != WriteOrigin.PRIMARY
+                        || (definitionBytes < MAX_DEFINITION_BYTES && isInTime(start)))) {
             int end = refused || oneByOne ? results.size() + 1 : count;
             WriteBatch rest = range(batch, results.size(), end, refused);
             refused = false;
@@ -70,11 +79,16 @@ public final class DynamicMappingWriter {
                 if (results.isEmpty() || ShardMaintenance.fatal(e)) {
                     throw e;
                 }
-                failRest(results, count, e.toFailure());
+                failRest(results, count, e.toFailure(), memory);
                 break;
             }
-            results.addAll(part.getResultsList());
             for (WriteResult result : part.getResultsList()) {
+                results.add(
+                        result.hasFailure()
+                                ? result.toBuilder()
+                                        .setFailure(memory.paid(result.getFailure()))
+                                        .build()
+                                : result);
                 definitionBytes += result.getDefinition().size();
             }
             if (part.hasMappingUpdate()) {
@@ -87,7 +101,7 @@ public final class DynamicMappingWriter {
                     proposed = part.getMappingUpdate();
                 } catch (SearchException e) {
                     if (e.code().retryable()) {
-                        failRest(results, count, e.toFailure());
+                        failRest(results, count, e.toFailure(), memory);
                         break;
                     }
                     refused = batch.getOrigin() == WriteOrigin.HISTORY;
@@ -95,7 +109,7 @@ public final class DynamicMappingWriter {
                         oneByOne = true; // the rejected field may be that of a later document
                         proposed = null;
                     } else if (!refused) {
-                        results.add(failed(e.toFailure()));
+                        results.add(failed(memory.paid(e.toFailure())));
                     }
                 }
             } else if (part.getResultsCount() == 0) {
@@ -129,7 +143,7 @@ public final class DynamicMappingWriter {
                 .setNowMillis(System.currentTimeMillis())
                 .build();
         List<WriteOperation> logged = new ArrayList<>(operations.size());
-        for (WriteResult result : write(shard.id(), engine::applyMapping, batch, write)) {
+        for (WriteResult result : write(shard.id(), engine::applyMapping, batch, write, (_, _) -> {})) {
             if (result.hasFailure()) {
                 throw new SearchException(result.getFailure());
             }
@@ -142,6 +156,11 @@ public final class DynamicMappingWriter {
                                     .build());
         }
         return logged;
+    }
+
+    /** Whether a primary may keep the write lock that it took at this time. The other writers of the shard wait. */
+    public static boolean isInTime(long startNanos) {
+        return System.nanoTime() - startNanos < MAX_LOCK_TIME.toNanos();
     }
 
     /** @param refused whether to leave out the fields that the mapping lacks */
@@ -177,9 +196,9 @@ public final class DynamicMappingWriter {
         return field.getName() + (field.getPropertiesCount() == 0 ? "" : "." + firstPath(field.getProperties(0)));
     }
 
-    private static void failRest(List<WriteResult> results, int count, Failure failure) {
+    private static void failRest(List<WriteResult> results, int count, Failure failure, MemoryAccount memory) {
         while (results.size() < count) {
-            results.add(failed(failure));
+            results.add(failed(memory.paid(failure)));
         }
     }
 

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
@@ -14,6 +15,7 @@ import io.diagon.protocol.write.WriteOperation;
 import io.diagon.protocol.write.WriteOrigin;
 import io.diagon.protocol.write.WriteResult;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -64,6 +66,16 @@ class DynamicMappingWriterTest {
     }
 
     @Test
+    void longFailuresOfManyCallsAreShortened() {
+        String field = "never" + "x".repeat(4000);
+        List<WriteResult> results =
+                write(WriteOrigin.PRIMARY, Collections.nCopies(1000, field).toArray(String[]::new));
+        assertThat(results.getFirst().getFailure().getReason()).contains(field);
+        assertThat(results.stream().mapToInt(WriteResult::getSerializedSize).sum())
+                .isLessThan(1 << 20);
+    }
+
+    @Test
     void replayedDocumentIsWrittenWithoutRejectedFields() {
         assertThat(write(WriteOrigin.HISTORY, "known", "never", "refused", "new", "known"))
                 .extracting(WriteResult::getOutcome)
@@ -76,7 +88,12 @@ class DynamicMappingWriterTest {
         for (String id : ids) {
             batch.addOperations(WriteOperation.newBuilder().setId(id));
         }
-        return writes.write(ShardId.getDefaultInstance(), _ -> {}, batch.build(), this::engine);
+        return writes.write(
+                ShardId.getDefaultInstance(),
+                _ -> {},
+                batch.build(),
+                this::engine,
+                MemoryAccount.upTo(Long.MAX_VALUE / 8));
     }
 
     private WriteBatchResult engine(WriteBatch batch) {

@@ -8,11 +8,13 @@ import io.diagon.dsl.aggregation.type.EncodedPartial;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
+import io.diagon.memory.MessageHeap;
 import io.diagon.memory.RequestScope;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.PartialAggregation;
 import io.diagon.protocol.aggregation.RangePartial;
 import io.diagon.protocol.common.ValueFormat;
+import io.diagon.protocol.search.FetchedHits;
 import io.diagon.script.Scripts;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -52,6 +54,7 @@ public final class AggregationReducer {
     private final boolean finishesMetrics;
     private long buckets;
     private int heldBuckets;
+    private long heldHitBytes;
 
     /**
      * @param maxBuckets how many buckets may be merged, with those that {@code min_doc_count} removes then
@@ -146,9 +149,25 @@ public final class AggregationReducer {
                         aggregation.getAutoHistogram().getDate()
                                 ? new AutoDateHistogramMerger(aggregation, this).merge(partials)
                                 : VariableWidthHistogramMerger.merge(aggregation, partials, this));
-            default -> Objects.requireNonNull(metric).merger().merge(aggregation, partials, merged);
+            default -> {
+                if (aggregation.hasTopHits()) {
+                    holdHits(partials);
+                }
+                Objects.requireNonNull(metric).merger().merge(aggregation, partials, merged);
+            }
         }
         return merged.build();
+    }
+
+    /** Decoded hits may take twenty times their bytes. Those of one bucket use the memory of earlier ones again. */
+    private void holdHits(List<EncodedPartial> partials) {
+        long bytes = partials.stream()
+                .mapToLong(partial -> MessageHeap.objectsIfLarge(FetchedHits.getDescriptor(), partial.content()))
+                .sum();
+        if (bytes > heldHitBytes) {
+            memory.add(bytes - heldHitBytes, "<reduce_aggs>");
+            heldHitBytes = bytes;
+        }
     }
 
     /** A merge or a writer may read so much of the definition for each bucket. Only shards read filters. */

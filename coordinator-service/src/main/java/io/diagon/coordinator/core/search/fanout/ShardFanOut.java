@@ -132,7 +132,7 @@ public final class ShardFanOut<R> {
      * @param refreshCopies looks up the copies of a shard in a newer cluster state
      * @param hedging null: a shard is never requested from two copies at once
      * @param tracked null: the request can not crash a node
-     * @param memory pays for large responses until they are decoded; null: there are none
+     * @param memory pays for failures, and for large responses until they are decoded; null: both are small
      */
     public ShardFanOut(
             Function<NodeGroup, NodeCall<NodeResponse>> call,
@@ -298,7 +298,8 @@ public final class ShardFanOut<R> {
         if (attempts == null) {
             return;
         }
-        failures.put(shard.ordinal(), new ShardFailure(shard.id(), group.node().getId(), failure));
+        Failure kept = memory == null ? failure : memory.paid(failure);
+        failures.put(shard.ordinal(), new ShardFailure(shard.id(), group.node().getId(), kept));
         switch (attempts.onFailure(ErrorCode.of(failure.getCode()))) {
             case WAIT_FOR_OTHER_COPY -> {}
             case TRY_NEXT_COPY -> toSend.add(attempts);

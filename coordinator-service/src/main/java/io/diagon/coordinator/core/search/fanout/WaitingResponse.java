@@ -3,16 +3,18 @@ package io.diagon.coordinator.core.search.fanout;
 import io.diagon.coordinator.core.cluster.EventLoops;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestMemory;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.node.NodeResponse;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pays for a large response of a node from its arrival until a thread has decoded it. Without that, responses could
- * arrive until the heap is full.
+ * Pays for the response of a node from its arrival until a thread has decoded it. Without that, responses could
+ * arrive until the heap is full. A small one spares the breaker, and only spends the budget of the front.
  */
 final class WaitingResponse {
     private static final String LABEL = "<shard_responses>";
 
+    private final RequestScope scope = RequestScope.current();
     private final @Nullable RequestMemory request;
     private volatile @Nullable RequestMemory held;
     private volatile @Nullable SearchException refusal;
@@ -24,13 +26,13 @@ final class WaitingResponse {
 
     /** Called by the thread that receives the response. Returns an empty one if it does not fit. */
     NodeResponse arrive(NodeResponse response) {
-        if (request == null || EventLoops.isShortWork(response.getSerializedSize())) {
-            return response;
-        }
-        RequestMemory part = request.part();
-        held = part;
         try {
-            part.add(response.getSerializedSize(), LABEL);
+            scope.spend(response.getSerializedSize());
+            if (request != null && !EventLoops.isShortWork(response.getSerializedSize())) {
+                RequestMemory part = request.part();
+                held = part;
+                part.add(response.getSerializedSize(), LABEL);
+            }
             return response;
         } catch (SearchException full) {
             refusal = full;

@@ -2,6 +2,8 @@ package io.diagon.coordinator.core.search.model;
 
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.EncodedFields;
+import io.diagon.memory.MessageHeap;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.search.FetchedDocument;
 import io.diagon.protocol.search.ShardFetchResponse;
 import java.io.IOException;
@@ -30,6 +32,7 @@ public record EncodedDocument(ByteString bytes) implements Supplier<FetchedDocum
     /** Decodes the document on every call. */
     @Override
     public FetchedDocument get() {
+        RequestScope.current().spend(MessageHeap.objectsIfLarge(FetchedDocument.getDescriptor(), bytes));
         try {
             return FetchedDocument.parseFrom(EncodedFields.open(bytes));
         } catch (IOException failure) {

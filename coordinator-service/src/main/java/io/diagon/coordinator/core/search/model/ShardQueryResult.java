@@ -4,7 +4,6 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.WireFormat;
-import io.diagon.coordinator.core.cluster.EventLoops;
 import io.diagon.coordinator.core.search.fanout.PlannedShard;
 import io.diagon.dsl.EncodedFields;
 import io.diagon.protocol.cluster.Node;
@@ -110,14 +109,6 @@ public record ShardQueryResult(
         } catch (IOException failure) {
             throw EncodedFields.malformed(failure);
         }
-    }
-
-    /**
-     * Such documents are charged when they arrive. The others are charged once for all shards, which spares the
-     * breaker.
-     */
-    public boolean hasLargeDocuments() {
-        return !EventLoops.isShortWork(documentBytes());
     }
 
     /** A copy whose {@code encodedBytes} no longer include the aggregations. */

@@ -93,7 +93,6 @@ public final class ClusterReduce {
     PendingResult<SearchRun.Reduced> start(SearchRun.Queried queried) {
         SearchRun run = queried.run();
         run.tracked().requireAllowed();
-        run.request().memory().add(ReducePhase.heapBytes(queried.results()), "<reduce_aggs>");
         shards = queried.results().shardResults();
         SearchHits hits = TopHitsReducer.reduce(run.plan(), shards);
         needed.clear();

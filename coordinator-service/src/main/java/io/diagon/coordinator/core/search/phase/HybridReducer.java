@@ -79,7 +79,9 @@ final class HybridReducer {
         for (int query = 0; query < fusion.getQueries(); query++) {
             List<Match> matches = new ArrayList<>();
             for (int shard = 0; shard < results.size(); shard++) {
-                TopHits hits = results.get(shard).response().getHybridHits(query);
+                List<TopHits> ofQueries = results.get(shard).response().getHybridHitsList();
+                // A shard whose time ends in the queue has none.
+                TopHits hits = ofQueries.isEmpty() ? TopHits.getDefaultInstance() : ofQueries.get(query);
                 for (int i = 0; i < hits.getDocsCount(); i++) {
                     SortValue group = hits.getCollapseValuesCount() == 0 ? null : hits.getCollapseValues(i);
                     matches.add(new Match(

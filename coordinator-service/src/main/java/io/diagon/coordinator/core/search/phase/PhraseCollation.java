@@ -64,7 +64,11 @@ final class PhraseCollation {
     private QueryPhase.Results collate(SearchRun run, QueryPhase.Results found, ClusterState state) {
         SearchPlan plan = run.plan();
         ShardSearchRequest search = plan.body().getShard();
-        List<Phrase> phrases = phrases(search, found.shardResults());
+        List<Phrase> phrases = phrases(
+                search,
+                found.shardResults().stream()
+                        .filter(SuggestionReducer::hasSuggested)
+                        .toList());
         if (phrases.isEmpty()) {
             return found;
         }
@@ -86,7 +90,7 @@ final class PhraseCollation {
         for (ShardQueryResult shard : collated.shardResults()) {
             List<Boolean> matches = shard.response().getCollateMatchesList();
             Set<Phrase> ofShard = new HashSet<>();
-            for (int i = 0; i < phrases.size(); i++) {
+            for (int i = 0; i < matches.size(); i++) { // none after a timeout in the queue
                 if (matches.get(i)) {
                     ofShard.add(phrases.get(i));
                 }
@@ -157,7 +161,7 @@ final class PhraseCollation {
         ShardSearchResponse.Builder result = response.toBuilder();
         for (int i = 0; i < search.getPhraseSuggestersCount(); i++) {
             PhraseSuggester suggester = search.getPhraseSuggesters(i);
-            if (!suggester.hasCollate()) {
+            if (!suggester.hasCollate() || response.getCorrectionsCount() == 0) {
                 continue;
             }
             Corrections.Entry.Builder entry = result.getCorrectionsBuilder(search.getTermSuggestersCount() + i)

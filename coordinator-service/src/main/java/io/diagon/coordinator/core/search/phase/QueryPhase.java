@@ -16,6 +16,7 @@ import io.diagon.coordinator.core.search.model.SearchPlan;
 import io.diagon.coordinator.core.search.model.ShardQueryResult;
 import io.diagon.dsl.search.SearchBodyParser;
 import io.diagon.error.RequestShape;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.node.NodeQueryRequest;
 import io.diagon.protocol.node.NodeResponse;
 import io.diagon.protocol.node.NodeStatisticsRequest;
@@ -30,6 +31,9 @@ import java.util.stream.Stream;
 
 /** Runs the query phase: sends the query to every shard of the plan and collects their top hits and aggregations. */
 public final class QueryPhase {
+    /** Decoded sort values and statistics take about this many times the memory of their encoding. */
+    private static final long HEAP_FACTOR = 8;
+
     /** Every call carries this much of the body for the slow log. More would cost each search with a vector. */
     private static final int LOGGED_SOURCE_BYTES = 4096;
 
@@ -113,6 +117,7 @@ public final class QueryPhase {
         long shape =
                 requests.isEmpty() ? 0 : RequestShape.hash(ShardSearchRequest.getDescriptor(), requests.getFirst());
         BatchedReduce aggregations = new BatchedReduce(plan);
+        MemoryAccount memory = plan.request().memory().inSteps();
         // Merged aggregations must not stay in memory with the hits.
         boolean keepsBytes = plan.shards().size() == 1
                 || (plan.body().getShard().getAggregationsCount() == 0 && plan.hasOneShardPerNode());
@@ -132,12 +137,10 @@ public final class QueryPhase {
                 },
                 (shard, node, result) -> {
                     plan.request().cancellation().cost().add(result);
-                    ShardQueryResult decoded = ShardQueryResult.decode(shard, node, result, keepsBytes);
-                    if (decoded.hasLargeDocuments()) {
-                        int bytes = decoded.documentBytes();
-                        plan.request().memory().add(bytes, "<documents>");
-                    }
-                    return aggregations.take(decoded);
+                    ShardQueryResult kept = aggregations.take(ShardQueryResult.decode(shard, node, result, keepsBytes));
+                    memory.add(kept.documentBytes(), "<documents>");
+                    memory.add(HEAP_FACTOR * (kept.encodedBytes() - kept.documentBytes()), "<reduce_aggs>");
+                    return kept;
                 },
                 shard -> planner.refreshCopies(shard, plan.request()),
                 Preference.parse(plan.request().options().preference()).isCustom() ? null : hedging,
@@ -203,6 +206,7 @@ public final class QueryPhase {
      */
     public TermStatistics statistics(SearchPlan plan, Deadline deadline, TrackedRequest tracked) {
         List<ByteString> requests = plan.encodedRequests();
+        MemoryAccount memory = plan.request().memory().inSteps();
         ShardFanOut<TermStatistics> fanOut = new ShardFanOut<>(
                 group -> plan.request()
                         .cancellation()
@@ -210,7 +214,10 @@ public final class QueryPhase {
                                 group.node(),
                                 statisticsRequest(plan, group, requests, deadline),
                                 group.hasOtherCopies())),
-                (shard, node, result) -> TermStatistics.parseFrom(result.getResponse()),
+                (shard, node, result) -> {
+                    memory.add(HEAP_FACTOR * result.getResponse().size(), "<term_statistics>");
+                    return TermStatistics.parseFrom(result.getResponse());
+                },
                 shard -> planner.refreshCopies(shard, plan.request()),
                 null,
                 tracked,

@@ -24,9 +24,6 @@ import java.util.function.Function;
 
 /** Merges the hits and the aggregations of the shards. */
 final class ReducePhase {
-    /** Decoded sort values take about this many times the memory of their encoding. */
-    private static final int HEAP_FACTOR = 8;
-
     private final SearchPlanner planner;
     private final SearchMetrics metrics;
     private final ScriptThreads scriptThreads;
@@ -57,7 +54,6 @@ final class ReducePhase {
         if (results.timedOut() && run.request().options().needsAllShards()) {
             throw timeExceeded(results.shardResults());
         }
-        run.request().memory().add(heapBytes(results), "<reduce_aggs>");
         SearchHits hits = TopHitsReducer.reduce(run.plan(), HybridReducer.reduce(body, results.shardResults()));
         List<PartialAggregation> aggregations =
                 reduceAggregations(body, results, hasScripts, run.request().memory());
@@ -92,15 +88,5 @@ final class ReducePhase {
             return new PipelineReducer(reducer).reduce(body.getAggregationsList(), merged);
         };
         return hasScripts ? scriptThreads.call(reduce) : reduce.apply(scriptThreads.scripts());
-    }
-
-    static long heapBytes(QueryPhase.Results results) {
-        long documents = 0;
-        long others = 0;
-        for (ShardQueryResult result : results.shardResults()) {
-            documents += result.hasLargeDocuments() ? 0 : result.documentBytes();
-            others += HEAP_FACTOR * (long) (result.encodedBytes() - result.documentBytes());
-        }
-        return documents + others;
     }
 }

@@ -23,9 +23,16 @@ final class SuggestionReducer {
     private SuggestionReducer() {}
 
     static Suggested reduce(ShardSearchRequest request, List<ShardQueryResult> shardResults) {
+        List<ShardQueryResult> answered =
+                shardResults.stream().filter(SuggestionReducer::hasSuggested).toList();
         return new Suggested(
-                completions(request.getSuggestersList(), shardResults),
-                CorrectionReducer.reduce(request, Lists.transform(shardResults, ShardQueryResult::response)));
+                completions(request.getSuggestersList(), answered),
+                CorrectionReducer.reduce(request, Lists.transform(answered, ShardQueryResult::response)));
+    }
+
+    /** A shard whose time ends in the queue runs no suggester. */
+    static boolean hasSuggested(ShardQueryResult shard) {
+        return shard.response().getSuggestionsCount() + shard.response().getCorrectionsCount() > 0;
     }
 
     private static List<List<Suggestion>> completions(

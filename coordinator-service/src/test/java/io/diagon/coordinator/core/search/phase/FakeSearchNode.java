@@ -27,6 +27,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import org.jspecify.annotations.Nullable;
 
 /** A data node whose responses to searches a test controls. */
 final class FakeSearchNode extends ShardSearchServiceGrpc.ShardSearchServiceImplBase implements AutoCloseable {
@@ -52,6 +53,9 @@ final class FakeSearchNode extends ShardSearchServiceGrpc.ShardSearchServiceImpl
     volatile Behaviour behaviour = Behaviour.ANSWER;
     /** Whether fetch requests fail, as if the node were lost after the query phase. */
     volatile boolean losesFetches;
+
+    /** The result of each shard that answers; null: one hit. */
+    volatile @Nullable ShardResult answer;
 
     private final Server server;
 
@@ -121,6 +125,10 @@ final class FakeSearchNode extends ShardSearchServiceGrpc.ShardSearchServiceImpl
 
     private ShardResult result(ShardTarget target) {
         ShardResult.Builder result = ShardResult.newBuilder().setOrdinal(target.getOrdinal());
+        ShardResult given = answer;
+        if (given != null) {
+            return result.mergeFrom(given).build();
+        }
         return switch (behaviour) {
             case REJECT ->
                 result.setFailure(failure(ErrorCode.REJECTED_EXECUTION)).build();

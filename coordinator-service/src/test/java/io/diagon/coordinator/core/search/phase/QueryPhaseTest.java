@@ -185,6 +185,24 @@ class QueryPhaseTest {
     }
 
     @Test
+    void smallResultsAndFailuresArePaidOnArrival() {
+        String text = "x".repeat(20_000);
+        ShardSearchResponse.Builder hits = ShardSearchResponse.newBuilder();
+        hits.getTopHitsBuilder().addSortKeysBuilder().addValuesBuilder().setStringValue(ByteString.copyFromUtf8(text));
+        for (ShardResult.Builder answer : List.of(
+                ShardResult.newBuilder().setResponse(hits.build().toByteString()),
+                ShardResult.newBuilder()
+                        .setFailure(SearchException.invalid(text).toFailure()))) {
+            node("a").answer = answer.build();
+            SearchPlan plan = planner.plan(request(""), state("a"));
+            new QueryPhase(client(), planner, new Hedging(load, metrics, 0))
+                    .start(plan, Deadline.of(System.nanoTime(), 0, LONG), tracked())
+                    .finish();
+            assertThat(plan.request().memory().bytes()).isGreaterThan(2L * text.length());
+        }
+    }
+
+    @Test
     void retriesFailedShardOnItsOtherCopy() {
         for (Behaviour behaviour : List.of(Behaviour.BREAK, Behaviour.REJECT, Behaviour.LEAVE_OUT)) {
             node("a").behaviour = behaviour;

@@ -12,6 +12,8 @@ import io.diagon.dsl.declaration.Place;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.MessageHeap;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.PartialAggregation;
 import io.diagon.protocol.search.FetchedHits;
@@ -74,6 +76,7 @@ public final class TopHitsMetric {
 
     /** Returns the hits of a result. */
     public static FetchedHits hits(PartialAggregation partial) {
+        RequestScope.current().spend(MessageHeap.objectsIfLarge(FetchedHits.getDescriptor(), partial.getTopHits()));
         try {
             return FetchedHits.parseFrom(partial.getTopHits());
         } catch (InvalidProtocolBufferException malformed) {
