@@ -1,12 +1,14 @@
 package io.diagon.cluster;
 
+import com.google.common.collect.Sets;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.IndexRouting;
 import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.lifecycle.ManagedIndex;
 import io.diagon.protocol.lifecycle.Split;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.pcollections.HashTreePMap;
 import org.pcollections.PMap;
@@ -61,6 +63,17 @@ public record IndexTable(
         if (index.hasAnalysis() && index.getAnalysis().equals(known.getAnalysis())) {
             shared.setAnalysis(known.getAnalysis());
         }
+        // Each shard compares the versions of its index, and identical parts take no time.
+        known.getAliasesMap().forEach((name, alias) -> {
+            if (alias.getSerializedSize() > 0
+                    && alias.equals(index.getAliasesMap().get(name))) {
+                shared.putAliases(name, alias);
+            }
+        });
+        ManagedIndex managed = index.getManaged();
+        if (managed.hasPolicy() && managed.getPolicy().equals(known.getManaged().getPolicy())) {
+            shared.getManagedBuilder().setPolicy(known.getManaged().getPolicy());
+        }
         return shared.build();
     }
 
@@ -98,11 +111,13 @@ public record IndexTable(
     /** @param index null: the name is free */
     private IndexTable withName(String name, @Nullable IndexMetadata index) {
         TreePMap<String, TreePSet<String>> next = members;
-        for (String group : groups(byName.get(name))) {
+        Set<String> before = groups(byName.get(name));
+        Set<String> after = groups(index);
+        for (String group : Sets.difference(before, after)) {
             TreePSet<String> others = next.getOrDefault(group, TreePSet.empty()).minus(name);
             next = others.isEmpty() ? next.minus(group) : next.plus(group, others);
         }
-        for (String group : groups(index)) {
+        for (String group : Sets.difference(after, before)) {
             next = next.plus(group, next.getOrDefault(group, TreePSet.empty()).plus(name));
         }
         return new IndexTable(
@@ -116,15 +131,14 @@ public record IndexTable(
                 lackingReplicas);
     }
 
-    private static List<String> groups(@Nullable IndexMetadata index) {
-        List<String> groups = new ArrayList<>();
-        if (index != null) {
-            groups.addAll(index.getAliasesMap().keySet());
-            if (index.hasBacking()) {
-                groups.add(index.getBacking().getDataStream());
-            }
+    private static Set<String> groups(@Nullable IndexMetadata index) {
+        if (index == null) {
+            return Set.of();
         }
-        return groups;
+        Set<String> aliases = index.getAliasesMap().keySet();
+        return index.hasBacking()
+                ? Sets.union(aliases, Set.of(index.getBacking().getDataStream()))
+                : aliases;
     }
 
     private IndexTable withRouting(String uuid, List<ShardRouting> copies, PMap<String, IndexRouting> next) {

@@ -3,8 +3,10 @@ package io.diagon.cluster;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.IndexMetadataOrBuilder;
 import io.diagon.protocol.cluster.ShardRouting;
-import java.util.HashSet;
+import java.util.BitSet;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -67,14 +69,18 @@ public final class ShardCopies {
     /** The ids of the nodes that have an active copy of each of these shards. */
     public static Set<String> nodesWithAll(
             ClusterState state, IndexMetadata index, List<Integer> shards, boolean onlyPrimaries) {
-        Set<String> nodes = new HashSet<>(state.nodes().keySet());
-        for (int shard : shards) {
-            nodes.retainAll(state.copies(index.getUuid(), shard)
-                    .filter(copy -> isActive(copy) && !copy.getSearchOnly() && (copy.getPrimary() || !onlyPrimaries))
-                    .map(ShardRouting::getNodeId)
-                    .toList());
+        Map<String, BitSet> missing = new HashMap<>();
+        BitSet wanted = new BitSet();
+        shards.forEach(wanted::set);
+        state.nodes().keySet().forEach(node -> missing.put(node, (BitSet) wanted.clone()));
+        for (ShardRouting copy : state.shards(index.getUuid())) {
+            BitSet ofNode = missing.get(copy.getNodeId());
+            if (ofNode != null && isActive(copy) && !copy.getSearchOnly() && (copy.getPrimary() || !onlyPrimaries)) {
+                ofNode.clear(copy.getShard());
+            }
         }
-        return nodes;
+        missing.values().removeIf(ofNode -> !ofNode.isEmpty());
+        return missing.keySet();
     }
 
     /** Whether a shard of the index has ever started. If none has, the index has no document. */

@@ -71,7 +71,10 @@ public final class IndexSettings {
             ValueType.bool(),
             "wildcards skip the index unless `expand_wildcards` contains `hidden` or `all`");
     public static final Setting<Integer> PRIORITY = ALL.dynamic(
-            "index.priority", "1", ValueType.integer(0), "shards of indices with a higher value are allocated first");
+            "index.priority",
+            "1",
+            ValueType.integer(0),
+            "among the indices of one owner, those with a higher value are allocated first");
     public static final Setting<Duration> REFRESH_INTERVAL =
             ALL.dynamic("index.refresh_interval", "1s", ValueType.duration("-1"), "`-1` turns periodic refreshes off");
     public static final Setting<Duration> GC_DELETES = ALL.dynamic(
@@ -108,8 +111,8 @@ public final class IndexSettings {
             "5gb",
             ValueType.size("0"),
             "no background merge makes a larger segment, and no force merge one above this size or 5gb, "
-                    + "whichever is more. No segment gets more than 64 million documents. An open shard applies a "
-                    + "change when it is opened again");
+                    + "whichever is more. Less than 32mb counts as 32mb. No segment gets more than 64 million "
+                    + "documents. An open shard applies a change when it is opened again");
     public static final Setting<Boolean> MERGE_THROTTLE = ALL.fixed(
             "index.merge.scheduler.auto_throttle",
             "true",

@@ -252,8 +252,14 @@ final class AllocationDeciders {
     /**
      * Limits the concurrent recoveries to and from a node. Unassigned primaries and search replicas take little or
      * nothing from other nodes, and are not limited.
+     *
+     * <p>Each recovery makes new versions of its index, and a request that waits keeps the version of its start. So
+     * recoveries also pause while the old versions of their owner take much heap on a node. Indices without an
+     * owner belong to a trusted user.
      */
     private static final class ThrottlingDecider extends AllocationDecider {
+        private static final long MAX_OLD_BYTES = 32 << 20;
+
         ThrottlingDecider() {
             super("throttling");
         }
@@ -266,6 +272,10 @@ final class AllocationDeciders {
         AllocationDecision canAllocate(AllocationRound round, MutableIndexRouting index, ShardRouting copy, Node node) {
             if (isExempt(copy)) {
                 return yes();
+            }
+            String owner = index.metadata().getOwner();
+            if (!owner.isEmpty() && round.reports().oldDefinitionBytes().getOrDefault(owner, 0L) > MAX_OLD_BYTES) {
+                return throttle("running requests keep too many old versions of the indices of this owner");
             }
             int limit = round.settings().get(ClusterSettings.CONCURRENT_RECOVERIES);
             if (round.counts().incomingRecoveries(node.getId()) >= limit) {

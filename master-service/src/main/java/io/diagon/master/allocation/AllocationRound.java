@@ -1,5 +1,7 @@
 package io.diagon.master.allocation;
 
+import com.google.common.hash.HashFunction;
+import com.google.common.hash.Hashing;
 import io.diagon.cluster.ClusterState;
 import io.diagon.protocol.cluster.AllocationDecision.Verdict;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -14,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * The input of one allocation round and the changes that the round has made so far.
  *
  * @param nodes the data nodes that have sent a report to this leader
- * @param indices by uuid, in the order of {@code index.priority}
+ * @param indices by uuid, in the order of their turns
  * @param awarenessValues see {@link AwarenessDecider#values}
  */
 record AllocationRound(
@@ -50,8 +53,7 @@ record AllocationRound(
         ShardCounts counts = new ShardCounts(reports);
         Map<String, MutableIndexRouting> indices = new LinkedHashMap<>();
         selected.stream()
-                .sorted(Comparator.comparingInt(
-                        (IndexMetadata index) -> -IndexSettings.PRIORITY.in(index.getSettingsMap())))
+                .sorted(order(state, selected))
                 .forEach(index -> indices.put(
                         index.getUuid(), new MutableIndexRouting(index, state.shards(index.getUuid()), counts)));
         if (selected.size() < state.indices().size()) {
@@ -67,6 +69,25 @@ record AllocationRound(
                 AwarenessDecider.values(state, settings),
                 allocationIds,
                 nowMillis);
+    }
+
+    /**
+     * Owners choose their priorities, so these order only their own indices. The owner with the fewest running
+     * recoveries of replicas gets the free places. A hash of the state's version orders equal owners.
+     */
+    private static Comparator<IndexMetadata> order(ClusterState state, List<IndexMetadata> indices) {
+        Map<String, Long> recoveries = indices.stream()
+                .collect(Collectors.groupingBy(
+                        IndexMetadata::getOwner,
+                        Collectors.summingLong(index -> state.shards(index.getUuid()).stream()
+                                .filter(copy ->
+                                        copy.getState() == ShardRouting.State.INITIALIZING && !copy.getPrimary())
+                                .count())));
+        HashFunction hash = Hashing.murmur3_32_fixed(Long.hashCode(state.version()));
+        return Comparator.comparing((IndexMetadata index) -> recoveries.getOrDefault(index.getOwner(), 0L))
+                .thenComparingInt(
+                        index -> hash.hashUnencodedChars(index.getOwner()).asInt())
+                .thenComparingInt(index -> -IndexSettings.PRIORITY.in(index.getSettingsMap()));
     }
 
     private static boolean hasReported(ClusterReports reports, Node node) {

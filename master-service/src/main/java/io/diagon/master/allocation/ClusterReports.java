@@ -17,6 +17,7 @@ import java.util.Optional;
  * @param sizes bytes of the largest copy of each shard
  * @param loads of each shard: its bytes and its write rate, each as a multiple of the average, added up
  * @param nodeLoads by node id: the sum of the loads of its open copies
+ * @param oldDefinitionBytes by owner: the most that one node holds of {@link io.diagon.cluster.OldDefinitions}
  */
 public record ClusterReports(
         Map<String, DiskUsage> disks,
@@ -24,7 +25,8 @@ public record ClusterReports(
         Map<ClusterReports.CopyOnDisk, String> allocationIds,
         Map<ShardKey, Long> sizes,
         Map<ShardKey, Double> loads,
-        Map<String, Double> nodeLoads) {
+        Map<String, Double> nodeLoads,
+        Map<String, Long> oldDefinitionBytes) {
     /** The averages count as at least this much, so that small and quiet shards are balanced by their number. */
     private static final double MIN_AVERAGE_BYTES = 1 << 30;
 
@@ -60,6 +62,12 @@ public record ClusterReports(
         private final Map<ShardKey, Long> sizes = new HashMap<>();
         private final Map<ShardKey, Long> maxSeqNos = new HashMap<>();
         private final List<CopyOnDisk> started = new ArrayList<>();
+        private final Map<String, Long> oldDefinitionBytes = new HashMap<>();
+
+        /** Adds what nodes of any role hold, by owner. */
+        public void addOldDefinitions(Map<String, Long> bytes) {
+            oldDefinitionBytes.putAll(bytes);
+        }
 
         /** Adds the report of one node. Only started copies count for the highest sequence numbers. */
         public void add(String nodeId, DiskUsage disk, Iterable<LocalShard> shards) {
@@ -88,7 +96,7 @@ public record ClusterReports(
             addShares(writes.update(maxSeqNos, nowNanos), MIN_AVERAGE_RATE, loads);
             Map<String, Double> nodeLoads = new HashMap<>();
             started.forEach(copy -> nodeLoads.merge(copy.nodeId(), loads.getOrDefault(copy.shard(), 0.0), Double::sum));
-            return new ClusterReports(disks, copies, allocationIds, sizes, loads, nodeLoads);
+            return new ClusterReports(disks, copies, allocationIds, sizes, loads, nodeLoads, oldDefinitionBytes);
         }
 
         private static void addShares(

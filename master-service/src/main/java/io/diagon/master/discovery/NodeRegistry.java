@@ -236,6 +236,7 @@ public final class NodeRegistry {
                 reports.add(node, new DiskUsage(last.diskTotal(), last.diskFree()), last.shards());
             }
         });
+        reports.addOldDefinitions(oldDefinitionBytes());
         return reports.build(writeRates, nanoTime.getAsLong());
     }
 }

@@ -52,23 +52,24 @@ final class CheckedCommands {
                         "failed to process cluster event within [" + timeout + "]");
             }
             Set<CheckDefinitionRequest> alreadyChecked = Set.copyOf(checked);
+            checked.clear(); // the definitions of earlier decisions would keep old mappings in the heap
             List<IndexDefinitions.Changed> unchecked = new ArrayList<>();
             ClusterState state = executor.execute(
                     before -> {
                         Decision decision = decider.decide(before);
-                        IndexDefinitions.changed(before, decision).stream()
-                                .filter(changed -> !alreadyChecked.contains(changed.definition()))
-                                .forEach(unchecked::add);
+                        for (IndexDefinitions.Changed changed : IndexDefinitions.changed(before, decision)) {
+                            checked.add(changed.definition());
+                            if (!alreadyChecked.contains(changed.definition())) {
+                                unchecked.add(changed);
+                            }
+                        }
                         return unchecked.isEmpty() ? decision : Decision.NOTHING;
                     },
                     remaining);
             if (unchecked.isEmpty()) {
                 return state;
             }
-            for (IndexDefinitions.Changed changed : unchecked) {
-                check.check(state, changed);
-                checked.add(changed.definition());
-            }
+            unchecked.forEach(changed -> check.check(state, changed));
         }
     }
 }

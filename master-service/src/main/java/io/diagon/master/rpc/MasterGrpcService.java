@@ -58,6 +58,8 @@ import io.diagon.protocol.cluster.RegisterRequest;
 import io.diagon.protocol.cluster.RegisterResponse;
 import io.diagon.protocol.cluster.RerouteCommand;
 import io.diagon.protocol.cluster.RerouteResponse;
+import io.diagon.protocol.cluster.ShardFailedCommand;
+import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.cluster.VersionRequest;
 import io.diagon.protocol.cluster.WatchStateRequest;
 import io.diagon.protocol.cluster.WatchStateResponse;
@@ -259,8 +261,9 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
     private ClusterState execute(ClusterCommand command) {
         String source = LowerCase.of(command.getKindCase().name());
         String user = userOf(command);
+        String waiting = command.hasShardFailed() ? ownerIfStarting(command.getShardFailed()) : user;
         CheckedCommands checked = new CheckedCommands(
-                (decider, timeout) -> CurrentUser.call(user, () -> queue.execute(source, decider, timeout)),
+                (decider, timeout) -> CurrentUser.call(waiting, () -> queue.execute(source, decider, timeout)),
                 (seen, changed) -> CurrentUser.run(user, () -> checks.check(seen, changed)));
         Decider decider = user.isEmpty() ? decider(command) : decisions.limited(user, decider(command));
         if (UNLIMITED.contains(command.getKindCase())) {
@@ -287,6 +290,20 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
                 .map(IndexMetadata::getOwner)
                 .filter(owner -> !owner.isEmpty())
                 .orElse(StateLimits.UNOWNED);
+    }
+
+    /** An owner can make a thousand copies fail to start, again and again. No write waits for such a report. */
+    private String ownerIfStarting(ShardFailedCommand failed) {
+        ClusterState state = raft.stateMachine().current();
+        String uuid = failed.getShard().getIndexUuid();
+        boolean isStarting = failed.getPrimaryTerm() == 0
+                && state.copies(uuid, failed.getShard().getNumber())
+                        .anyMatch(copy -> copy.getAllocationId().equals(failed.getAllocationId())
+                                && copy.getState() == ShardRouting.State.INITIALIZING);
+        return state.indexByUuid(uuid)
+                .filter(_ -> isStarting)
+                .map(IndexMetadata::getOwner)
+                .orElse("");
     }
 
     private Map<String, Long> oldDefinitionBytes() {

@@ -263,6 +263,20 @@ class AllocationDecidersTest {
     }
 
     @Test
+    void recoveriesPauseWhileNodesHoldOldVersionsOfTheirOwner() {
+        cluster.join("a", "b");
+        cluster.oldDefinitionBytes.put("owner", 100L << 20);
+        cluster.create("films", 1, 1);
+        cluster.setOwner("films", "owner");
+        cluster.allocateAll();
+        assertThat(cluster.byState("films")).containsEntry(State.STARTED, 1L);
+
+        cluster.oldDefinitionBytes.clear();
+        cluster.allocateAll();
+        assertThat(cluster.byState("films")).containsEntry(State.STARTED, 2L);
+    }
+
+    @Test
     void balancesShardsToANewNode() {
         cluster.join("a", "b");
         cluster.create("films", 6, 1);
@@ -388,6 +402,23 @@ class AllocationDecidersTest {
 
         assertThat(cluster.byState("second")).doesNotContainKey(ShardRouting.State.UNASSIGNED);
         assertThat(cluster.byState("first")).containsEntry(ShardRouting.State.UNASSIGNED, 2L);
+    }
+
+    @Test
+    void aPriorityDoesNotKeepOtherOwnersWaiting() {
+        cluster.join("a", "b");
+        cluster.create("greedy", 40, 1);
+        cluster.create("modest", 1, 1);
+        cluster.setOwner("greedy", "one");
+        cluster.setOwner("modest", "other");
+        cluster.setIndex("greedy", "index.priority", "10");
+        for (int round = 0; round < 8; round++) {
+            cluster.allocate();
+            cluster.startAll();
+        }
+
+        assertThat(cluster.byState("modest")).containsOnly(Map.entry(State.STARTED, 2L));
+        assertThat(cluster.byState("greedy")).containsKey(State.UNASSIGNED);
     }
 
     @Test

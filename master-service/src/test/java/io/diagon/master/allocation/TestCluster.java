@@ -32,6 +32,7 @@ final class TestCluster {
     private int ids;
     private final Map<String, DiskUsage> disks = new TreeMap<>();
     private final Map<String, Long> sizes = new TreeMap<>();
+    final Map<String, Long> oldDefinitionBytes = new TreeMap<>();
     private final Map<String, Long> rates = new TreeMap<>();
     private final WriteRates writeRates = new WriteRates();
     final Allocator allocator = new Allocator(() -> "copy-" + ids++, Map.of());
@@ -93,6 +94,11 @@ final class TestCluster {
                 UpdateClusterSettingsCommand.newBuilder()
                         .putPersistent(name, value)
                         .build()));
+    }
+
+    void setOwner(String index, String owner) {
+        apply(Decision.of(Decision.put(
+                state.indices().get(index).toBuilder().setOwner(owner).build())));
     }
 
     void setIndex(String index, String name, String value) {
@@ -175,6 +181,7 @@ final class TestCluster {
             }
             reports.add(node, disk, held);
         });
+        reports.addOldDefinitions(oldDefinitionBytes);
         return reports.build(writeRates, now * 1_000_000);
     }
 
