@@ -32,6 +32,9 @@ spring:
           keepalive:
             time: 30s
             timeout: 10s
+  web:
+    resources:
+      add-mappings: false # the class loader would remember each path that a client asks for
   threads:
     virtual:
       enabled: true

@@ -19,6 +19,9 @@ spring:
     formcontent:
       filter:
         enabled: false
+  web:
+    resources:
+      add-mappings: false # the class loader would remember each path that a client asks for
   servlet:
     multipart:
       enabled: false

@@ -119,7 +119,7 @@ final class ConsoleFiles {
         if (file.tag().equals(request.headers().get(HttpHeaderNames.IF_NONE_MATCH))) {
             return new RestResponse.BytesResponse(304, headers, ByteString.EMPTY);
         }
-        if (!request.headers().get(HttpHeaderNames.ACCEPT_ENCODING, "").contains("gzip")) {
+        if (!HttpResponseStream.acceptsGzip(request.headers().get(HttpHeaderNames.ACCEPT_ENCODING, ""))) {
             return new RestResponse.BytesResponse(200, headers, file.plain());
         }
         headers.put("content-encoding", "gzip");

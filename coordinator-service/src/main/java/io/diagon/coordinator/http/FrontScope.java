@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -32,6 +33,8 @@ final class FrontScope extends RequestScope {
     private static final long MAX_BUSY_NANOS = Duration.ofMillis(400).toNanos();
     /** A virtual thread has no clock of CPU time. More time between two readings may be a wait, or a class loading. */
     private static final long MAX_NANOS_OF_READING = Duration.ofMillis(20).toNanos();
+
+    private static final long PAUSE_NANOS = Duration.ofMillis(1).toNanos();
 
     private enum State {
         /** The coordinator has no worker, or the request has no route yet. */
@@ -154,7 +157,6 @@ final class FrontScope extends RequestScope {
     }
 
     @Override
-    @SuppressWarnings("ThreadPriorityCheck")
     public void spend(long steps) {
         if (isInFront()) {
             long total = spent.addAndGet(steps);
@@ -167,8 +169,17 @@ final class FrontScope extends RequestScope {
             spent.set(0);
             if (state.get() == State.STAYS) {
                 checkWait();
+                requireRoomForLongWork();
             }
-            Thread.yield(); // nothing preempts a virtual thread, and all requests share one carrier for each core
+            // Nothing preempts a virtual thread. After a yield, its carrier would take it again before the others.
+            LockSupport.parkNanos(PAUSE_NANOS);
+        }
+    }
+
+    /** Requests that pause are in the heap together. So one that cannot move takes as much as a statistic. */
+    private void requireRoomForLongWork() {
+        if (share.equals(budget.fixed()) && !tryTakeUpTo(Placement.STATISTICS.entryBytes())) {
+            throw new SearchException(ErrorCode.REJECTED_EXECUTION, "too many long requests run in the coordinator");
         }
     }
 
@@ -240,6 +251,9 @@ final class FrontScope extends RequestScope {
     @Override
     public void checkWait() {
         checkCancelled();
+        if (state.get() == State.STAYS) {
+            spent.set(0); // the short steps of a long wait are no long work
+        }
         if (isAbandoned && !hasChanged) {
             throw CancelReason.DISCONNECT.toException();
         }

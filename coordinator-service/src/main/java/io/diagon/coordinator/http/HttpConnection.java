@@ -75,8 +75,8 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
     /** Whether a login has failed, and none has succeeded. */
     private volatile boolean isRefused;
 
-    /** Whether the last request was admitted for a user. */
-    private volatile boolean isCounted;
+    /** Of the last request, if that was admitted for a user. It counts in the user's share until this closes. */
+    private volatile @Nullable RequestMemory counted;
 
     /** The heap of the head of the last request. */
     private volatile long headHeap;
@@ -246,7 +246,8 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
         isRefused = !hasLoggedIn;
         Incoming started = new Incoming(request, login, connections.openBody(login, isOfGuest), lastRead);
 
-        isCounted = isOfUser && connections.tryOccupy(started.body().memory());
+        boolean isCounted = isOfUser && connections.tryOccupy(started.body().memory());
+        counted = isCounted ? started.body().memory() : null;
         incoming = started;
         try {
             if (isOfUser && !isCounted) {
@@ -391,7 +392,7 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
         processed = null;
         scope = null;
         if (keepAlive && !connections.stopping()) {
-            if (!isCounted) {
+            if (counted == null) {
                 awaitsNextPass = true;
                 var _ = context().executor().schedule(this::onNextPass, 0, TimeUnit.NANOSECONDS);
             }
@@ -464,9 +465,10 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
         });
     }
 
-    /** Whether the connection counts in the share of a user. */
+    /** Whether the connection counts in the share of a user. After an early answer, it does not. */
     boolean isOccupied() {
-        return isCounted && !isClosing && (isProcessing || incoming != null);
+        RequestMemory request = counted;
+        return request != null && !isClosing && (isProcessing || (incoming != null && !request.isClosed()));
     }
 
     private boolean isBusy() {

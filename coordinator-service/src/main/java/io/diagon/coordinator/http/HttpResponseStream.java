@@ -212,12 +212,15 @@ final class HttpResponseStream extends OutputStream implements RestResponse.Chun
         String accepted = stream != null || isRelayed || part.writerIndex() < MIN_COMPRESSED_BYTES
                 ? null
                 : request.headers().get(HttpHeaderNames.ACCEPT_ENCODING);
-        if (accepted != null
-                && ACCEPTS_GZIP.matcher(accepted).find()
-                && !headers.contains(HttpHeaderNames.CONTENT_ENCODING)) {
+        if (accepted != null && acceptsGzip(accepted) && !headers.contains(HttpHeaderNames.CONTENT_ENCODING)) {
             headers.set(HttpHeaderNames.CONTENT_ENCODING, "gzip").add(HttpHeaderNames.VARY, "accept-encoding");
             gzip = new Gzip();
         }
+    }
+
+    /** @param header the value of {@code Accept-Encoding} */
+    static boolean acceptsGzip(String header) {
+        return ACCEPTS_GZIP.matcher(header).find();
     }
 
     private ByteBuf takePart(boolean isLast) {

@@ -22,6 +22,8 @@ import org.springframework.context.annotation.Bean;
 @ManagementContextConfiguration(value = ManagementContextType.CHILD, proxyBeanMethods = false)
 class MetricsPortConfiguration {
     private static final int MAX_CONNECTIONS = 256;
+    /** Spring keeps the last 64 media types that it has parsed, each with forty times its bytes. */
+    private static final int MAX_HEAD_BYTES = 4 << 10;
 
     private final SequencedSet<Channel> open = new LinkedHashSet<>();
 
@@ -30,6 +32,8 @@ class MetricsPortConfiguration {
         RequestHeads heads = new RequestHeads(RequestHeads.DEFAULT_LIMIT);
         UnsentResponses unsent = new UnsentResponses(UnsentResponses.DEFAULT_LIMIT);
         return factory -> factory.addServerCustomizers(server -> server.maxKeepAliveRequests(1)
+                .httpRequestDecoder(
+                        limits -> limits.maxHeaderSize(MAX_HEAD_BYTES).maxInitialLineLength(MAX_HEAD_BYTES))
                 .idleTimeout(Duration.ofSeconds(10))
                 .doOnChannelInit((_, channel, _) -> {
                     heads.count(channel);

@@ -26,6 +26,9 @@ final class RequestHeads {
     /** Spaces and the lengths of chunks are in no decoded message. So many such bytes of a user are ignored. */
     private static final int FRAMING_BYTES = 128;
 
+    /** A connection of another event loop is closed first only if it has this many times the bytes. */
+    private static final int OWN_LOOP_WEIGHT = 4;
+
     private final long limit;
     private final AtomicLong total = new AtomicLong();
     private final Set<Counter> withBytes = ConcurrentHashMap.newKeySet();
@@ -148,7 +151,7 @@ final class RequestHeads {
     private boolean closeLargest() {
         Counter largest = withBytes.stream()
                 .max(Comparator.comparingLong(counter ->
-                        counter.reported.get() * (counter.channel.eventLoop().inEventLoop() ? 4 : 1)))
+                        counter.reported.get() * (counter.channel.eventLoop().inEventLoop() ? OWN_LOOP_WEIGHT : 1)))
                 .orElse(null);
         if (largest != null) {
             largest.report(0);

@@ -2,6 +2,7 @@ package io.diagon.coordinator.http;
 
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.access.Access;
+import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.cluster.EventLoops;
 import io.diagon.coordinator.core.cluster.PendingResult;
 import io.diagon.coordinator.core.tasks.TaskRegistry;
@@ -150,7 +151,7 @@ final class RestDispatcher {
         }
 
         private void onOtherThread(Runnable step) {
-            if (takesTurns) {
+            if (takesTurns || login.isGuest()) {
                 turns.start(login.user(), step);
             } else {
                 Thread.startVirtualThread(step);
@@ -416,6 +417,9 @@ final class RestDispatcher {
             Map<String, String> parameters = new HashMap<>(query);
             for (int i = 0; i < target.values().size(); i++) {
                 parameters.put(target.names().get(i), target.values().get(i));
+            }
+            if (route.action() == Action.UNSUPPORTED) {
+                parameters.remove("index"); // a refusal accepts any parameter, and resolves none
             }
             parameters.computeIfPresent(
                     "index",

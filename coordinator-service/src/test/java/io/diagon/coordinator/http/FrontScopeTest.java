@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -238,6 +239,20 @@ class FrontScopeTest {
 
         assertThat(scope.task(tasks)).isEmpty();
         assertThat(tasks.all()).hasSize(1);
+    }
+
+    @Test
+    void fewRequestsThatCannotMoveDoLongWork() {
+        assertThatThrownBy(() -> IntStream.range(0, 10).forEach(_ -> {
+                    FrontScope scope = scopeOf("busy", 0);
+                    scope.awaitEntry(Placement.STATUS);
+                    scope.beforeChange();
+                    CompletableFuture.runAsync(
+                                    () -> scope.spend(2 * FrontBudget.OF_REQUEST), Thread::startVirtualThread)
+                            .join();
+                }))
+                .hasMessageContaining("too many long requests");
+        scopeOf("other", 0).awaitEntry(Placement.STATUS);
     }
 
     private FrontScope scopeOf(String user, int minutesAgo) {

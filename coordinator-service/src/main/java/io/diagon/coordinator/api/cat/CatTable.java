@@ -3,8 +3,10 @@ package io.diagon.coordinator.api.cat;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
+import io.diagon.memory.RequestScope;
 import io.diagon.text.HumanReadable;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,6 +17,8 @@ import java.util.stream.IntStream;
 
 /** The table of a {@code _cat} response: all its columns and rows, before the request selects and sorts them. */
 final class CatTable {
+    private static final long CELL_BYTES = 96;
+
     /**
      * A column of a table.
      *
@@ -151,6 +155,7 @@ final class CatTable {
         if (row.size() != columns.size()) {
             throw new IllegalArgumentException("a row of " + row.size() + " cells for " + columns.size() + " columns");
         }
+        RequestScope.current().spend(CELL_BYTES * row.size());
         rows.add(List.copyOf(row));
     }
 
@@ -191,6 +196,7 @@ final class CatTable {
      */
     void sort(List<String> keys) {
         Comparator<List<Cell>> order = (_, _) -> 0;
+        BitSet used = new BitSet();
         for (String key : keys) {
             int colon = key.lastIndexOf(':');
             String name = colon < 0 ? key : key.substring(0, colon);
@@ -199,7 +205,8 @@ final class CatTable {
                             ErrorCode.UNSUPPORTED_OPERATION, "Unable to sort by unknown sort key `" + name + "`"));
             Comparator<List<Cell>> byColumn = Comparator.comparing(row -> row.get(position));
             byColumn = colon >= 0 && key.substring(colon + 1).equals("desc") ? byColumn.reversed() : byColumn;
-            order = order.thenComparing(byColumn);
+            order = used.get(position) ? order : order.thenComparing(byColumn);
+            used.set(position);
         }
         rows.sort(order);
     }

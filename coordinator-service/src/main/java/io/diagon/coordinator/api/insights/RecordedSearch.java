@@ -7,6 +7,7 @@ import io.diagon.coordinator.core.search.model.SearchRequest;
 import io.diagon.coordinator.core.search.model.SearchResponse;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.RequestShape;
+import io.diagon.memory.MessageHeap;
 import io.diagon.protocol.search.ShardSearchRequest;
 import io.diagon.tracing.Trace;
 import io.diagon.tracing.Tracing;
@@ -18,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * A search in a {@link Ranking}. It takes about 10 KB at most, and keeps nothing else of its request.
+ * A search in a {@link Ranking}. It takes about 25 KB at most, and keeps nothing else of its request.
  *
  * @param shards 0 if it has failed
  */
@@ -36,14 +37,14 @@ record RecordedSearch(
         String user,
         String opaqueId,
         String traceId) {
-    private static final int MAX_INDICES = 100;
+    private static final int MAX_NAME_BYTES = 8 << 10;
 
     static RecordedSearch of(SearchRequest search, @Nullable SearchResponse response, int maxSourceBytes) {
         ByteString source = search.caller().source();
         RequestCost cost = search.cancellation().cost();
         return new RecordedSearch(
                 UUID.randomUUID().toString(),
-                indices(search, response).limit(MAX_INDICES).toList(),
+                firstNames(indices(search, response)),
                 source.isEmpty()
                         ? "{}"
                         : source.substring(0, Math.min(source.size(), maxSourceBytes))
@@ -58,6 +59,12 @@ record RecordedSearch(
                 search.access().user().name(),
                 Trace.current().opaqueId(),
                 Trace.current().id());
+    }
+
+    private static List<String> firstNames(Stream<String> names) {
+        int[] bytes = {0};
+        return names.takeWhile(name -> (bytes[0] += MessageHeap.OBJECT_BYTES + 2 * name.length()) <= MAX_NAME_BYTES)
+                .toList();
     }
 
     /** Only the plan names the indices of a point in time. */

@@ -188,8 +188,9 @@ public final class Authenticator implements AutoCloseable {
                     SingletonSupplier.of(() -> domains.get().certificates().map(CertificateNames::new))::obtain,
                     Caffeine.newBuilder()
                             .maximumWeight(CACHED_BYTES)
-                            .<Object, Login>weigher(
-                                    (_, login) -> 1024 + 4 * login.user.origin().getSerializedSize())
+                            .<Object, Login>weigher((_, login) -> 1024
+                                    + 4 * login.user.origin().getSerializedSize()
+                                    + login.user.privileges().heapBytes())
                             .executor(Runnable::run)
                             .build());
             logins = known;

@@ -31,6 +31,8 @@ public final class Privileges {
             Tenants.NONE,
             ByteString.EMPTY);
 
+    private static final int GRANT_BYTES = 1024;
+
     private static final List<String> TENANT_READ =
             List.of("indices:data/read/*", "indices:admin/get", "indices:admin/*/get", "indices:admin/resolve/index");
     private static final List<String> TENANT_WRITE = List.of("indices:data/write/*", "indices:admin/refresh");
@@ -177,6 +179,17 @@ public final class Privileges {
     /** Permits these cluster actions, and no index or tenant. */
     public static Privileges of(Set<Action> cluster) {
         return new Privileges(cluster, List.of(), Tenants.NONE, ByteString.EMPTY);
+    }
+
+    /** An estimate without the caches, whose values are soft. Each login compiles its own privileges. */
+    public int heapBytes() {
+        return grants.stream()
+                .mapToInt(grant -> GRANT_BYTES
+                        + 2
+                                * grant.rules.queries().stream()
+                                        .mapToInt(String::length)
+                                        .sum())
+                .sum();
     }
 
     /** The Dashboards tenants that the user may read or write. */

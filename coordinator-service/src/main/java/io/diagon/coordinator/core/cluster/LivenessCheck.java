@@ -60,6 +60,9 @@ final class LivenessCheck {
 
     private void check(long seenBefore, int silentBefore) {
         if (calls.isEmpty()) {
+            if (responses.getAsLong() == seenBefore) {
+                ping.run(); // the calls were cancelled, and a live node must not count as unresponsive
+            }
             isScheduled.set(false);
             startChecks(); // a call may have arrived meanwhile
             return;

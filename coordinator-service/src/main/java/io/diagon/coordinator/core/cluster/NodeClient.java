@@ -151,7 +151,7 @@ public final class NodeClient {
 
     /** @param limit timeout of the call */
     public NodeCall<NodeResponse> get(Node node, NodeGetRequest request, Duration limit) {
-        return guard(node, request).search(() -> start(node, GET, request, limit), _ -> null);
+        return watched(node, GET, request, limit, false, _ -> null);
     }
 
     /** Starts a call that collects term statistics for {@code dfs_query_then_fetch}. */
@@ -314,11 +314,21 @@ public final class NodeClient {
             Q request,
             boolean hasOtherCopies,
             Function<R, NodeLoad.@Nullable Report> report) {
+        return watched(node, method, request, null, hasOtherCopies, report);
+    }
+
+    private <Q, R> NodeCall<R> watched(
+            Node node,
+            MethodDescriptor<Q, R> method,
+            Q request,
+            @Nullable Duration limit,
+            boolean hasOtherCopies,
+            Function<R, NodeLoad.@Nullable Report> report) {
         NodeGuard guard = guard(node, request);
         return guard.search(
                 () -> {
                     NodeChannel channel = connections.channel(node);
-                    NodeCall<R> call = channel.call(method, request, null);
+                    NodeCall<R> call = channel.call(method, request, limit);
                     guard.watch(call, channel, hasOtherCopies);
                     return call;
                 },

@@ -40,7 +40,8 @@ public record RequestFingerprint(List<Key> keys) {
                 .setFetch(FetchSpec.newBuilder(body.getFetch()).clearNowMillis())
                 .build();
         return new RequestFingerprint(List.of(
-                new Key(names + digest(sent), SAME_REQUEST), new Key(names + RequestShape.of(sent), SAME_SHAPE)));
+                new Key(names + digest(sent), SAME_REQUEST),
+                new Key(names + digest(StringValue.of(RequestShape.of(sent))), SAME_SHAPE)));
     }
 
     /** The fingerprint of a request that is identified by its whole content only. */

@@ -47,6 +47,7 @@ final class PercolatorQueries {
         this.breaker = breaker;
         fields = new FieldCatalog(() -> List.of(index.getMapping()));
         lenientQueryStrings = IndexSettings.LENIENT_QUERY_STRINGS.in(index.getSettingsMap());
+        RequestScope.current().requireWorker();
         addTypes("", index.getMapping().getPropertiesList());
     }
 
@@ -65,7 +66,6 @@ final class PercolatorQueries {
 
     /** Returns the operation with the queries of its source. */
     WriteOperation parse(WriteOperation operation) {
-        RequestScope.current().requireWorker();
         List<PercolatorQuery> queries = new ArrayList<>();
         try (RequestMemory memory = breaker.open()) {
             Json source = Json.parse(operation.getSource(), memory);

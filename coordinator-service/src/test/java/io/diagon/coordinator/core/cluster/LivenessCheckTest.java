@@ -51,6 +51,13 @@ class LivenessCheckTest {
     }
 
     @Test
+    void aCancelledCallIsFollowedByAPing() {
+        call(false).cancel(false);
+        seconds(1);
+        assertThat(responses).isOne();
+    }
+
+    @Test
     void checksRunOnlyWhileCallsWait() {
         call(true).complete("");
         seconds(1);
