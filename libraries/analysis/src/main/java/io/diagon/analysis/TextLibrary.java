@@ -2,7 +2,9 @@ package io.diagon.analysis;
 
 import io.diagon.analysis.AnalyzerCalls.Analyzers;
 import io.diagon.date.DateFormat;
+import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.MessageHeap;
 import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.text.TextRequest;
 import io.diagon.protocol.text.TextResponse;
@@ -11,6 +13,7 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.temporal.ChronoField;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +21,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,9 +32,12 @@ public final class TextLibrary {
     private static final Instant EARLIEST = Instant.ofEpochMilli(Long.MIN_VALUE);
     private static final Instant LATEST = Instant.ofEpochMilli(Long.MAX_VALUE);
 
+    private static final long MAX_REPLACED_BYTES = 16 << 20;
+
     private static final class Shared {
         final long handle;
         final TextRequest.Open definition;
+        final long heapBytes;
         /** A reload replaces them. */
         volatile Analyzers analyzers;
 
@@ -39,11 +46,13 @@ public final class TextLibrary {
         Shared(Analyzers analyzers) {
             this.handle = analyzers.id();
             this.definition = analyzers.index();
+            this.heapBytes = MessageHeap.of(definition);
             this.analyzers = analyzers;
         }
     }
 
     private final AnalyzerCalls calls;
+    private final TextWorker worker;
     private final Map<Long, Shared> byHandle = new ConcurrentHashMap<>();
     /** Guards itself and the users of its values. */
     private final Map<TextRequest.Open, Shared> byDefinition = new HashMap<>();
@@ -53,6 +62,7 @@ public final class TextLibrary {
 
     public TextLibrary(TextWorker worker) {
         this.calls = new AnalyzerCalls(worker);
+        this.worker = worker;
     }
 
     /**
@@ -153,6 +163,7 @@ public final class TextLibrary {
             }
         }
         TextCaller.requireMayWait();
+        requireRoom(definition.getIndexName());
         Dictionaries.Copy files = dictionaries.copyFor(definition.getSettings());
         Analyzers analyzers = new Analyzers(lastId.incrementAndGet(), definition, files, files);
         calls.build(analyzers);
@@ -161,6 +172,30 @@ public final class TextLibrary {
             shared.users++;
             byHandle.put(shared.handle, shared);
             return shared;
+        }
+    }
+
+    /**
+     * The readers of a shard keep the analyzers of their start, and the master counts only the current ones. So an
+     * index gets no further ones while the replaced analyzers of its owner take much heap.
+     */
+    private void requireRoom(String index) {
+        String owner = worker.ownerOf(index);
+        Map<String, List<Shared>> byIndex = byHandle.values().stream()
+                .sorted(Comparator.comparingLong(shared -> shared.handle))
+                .collect(Collectors.groupingBy(shared -> shared.definition.getIndexName()));
+        if (TextCaller.isEssential() || owner.isEmpty() || !byIndex.containsKey(index)) {
+            return;
+        }
+        long replacedBytes = byIndex.entrySet().stream()
+                .filter(each -> each.getValue().size() > 1 && owner.equals(worker.ownerOf(each.getKey())))
+                .flatMap(each -> each.getValue().reversed().stream().skip(1))
+                .mapToLong(shared -> shared.heapBytes)
+                .sum();
+        if (replacedBytes > MAX_REPLACED_BYTES) {
+            throw new SearchException(
+                    ErrorCode.CIRCUIT_BREAKING,
+                    "searches keep too many old analyzers of the index's owner [" + index + "]");
         }
     }
 

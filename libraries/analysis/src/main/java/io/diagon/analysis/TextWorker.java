@@ -8,6 +8,7 @@ import io.diagon.block.ScriptHost;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.Ledger;
+import io.diagon.memory.MessageHeap;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
 import io.diagon.memory.Sender;
@@ -68,6 +69,11 @@ public final class TextWorker {
     /** The owner of work that no index defines. Unknown users are one owner, so new names gain them nothing. */
     public static String sender() {
         return "user " + Sender.current().user();
+    }
+
+    /** The {@link Sender#owner} of the index, or an empty text. */
+    String ownerOf(String index) {
+        return ownerOfIndex.apply(index);
     }
 
     /** The function takes the name of an index, and returns its {@link Sender#owner}, or an empty text. */
@@ -154,6 +160,7 @@ public final class TextWorker {
             memory.add(work.getSerializedSize(), "<worker_call>");
             socket.send(work.toByteString());
             ByteString frame = socket.receive(memory);
+            memory.add(MessageHeap.objectsIfLarge(TextWorkResult.getDescriptor(), frame), "<worker_result>");
             // An update keeps its source, and pays only for that. A view would keep the results of all others too.
             if (work.hasUpdates()) {
                 memory.add(frame.size(), "<worker_result>");

@@ -27,8 +27,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -309,6 +311,32 @@ class TextLibraryTest {
         return LIBRARY.answer(TextRequest.newBuilder()
                 .setOpen(TextRequest.Open.newBuilder().setIndexName(index).setSettings(settings))
                 .build());
+    }
+
+    @Test
+    void anIndexGetsNoFurtherAnalyzersWhileItsOwnerKeepsManyOldOnes() {
+        TextWorker worker = new TextWorker();
+        worker.setOwners(index -> index);
+        TextLibrary library = new TextLibrary(worker);
+        AnalysisSettings.Builder settings = AnalysisSettings.newBuilder();
+        settings.addTokenFiltersBuilder()
+                .setName("unused")
+                .setType("stop")
+                .putParameters(
+                        "stopwords",
+                        StringList.newBuilder()
+                                .addAllValues(Collections.nCopies(100_000, "a"))
+                                .build());
+        Predicate<String> opens = index -> !library.answer(TextRequest.newBuilder()
+                        .setOpen(TextRequest.Open.newBuilder()
+                                .setIndexName(index)
+                                .setSettings(settings.setGeneration(settings.getGeneration() + 1)))
+                        .build())
+                .hasFailure();
+
+        assertThat(Stream.generate(() -> "greedy").limit(20).takeWhile(opens).count())
+                .isBetween(2L, 10L);
+        assertThat(List.of("other", "other")).allMatch(opens);
     }
 
     private static TextRequest.Text text(String text) {

@@ -64,6 +64,9 @@ public final class FairExecutor implements Executor, AutoCloseable {
         long shape();
     }
 
+    /** A task of the node itself. It waits in the queue of its group, but the group's share does not refuse it. */
+    public interface Internal extends Runnable {}
+
     private record Group(String name, Deque<Job> waiting, List<Job> running) {}
 
     private final class Job implements CpuScheduler.Listener {
@@ -131,7 +134,7 @@ public final class FairExecutor implements Executor, AutoCloseable {
         Job next;
         synchronized (this) {
             Group own = groups.get(job.group);
-            int held = own == null || job.group.isEmpty() ? 0 : own.waiting.size();
+            int held = own == null || job.group.isEmpty() || task instanceof Internal ? 0 : own.waiting.size();
             if (isShutdown || !FairShare.allows(held, capacity - queued.get() - 1L)) {
                 throw new RejectedExecutionException();
             }

@@ -5,6 +5,7 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.cluster.NodeClient;
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.error.SearchException;
+import io.diagon.memory.CurrentUser;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
@@ -259,7 +260,13 @@ public final class StatsCollector {
     private Collected collect(Map<Node, NodeStatsRequest> requests, Duration timeout) {
         Map<Node, NodeStats> nodes = new LinkedHashMap<>();
         Map<String, SearchException> failures = new TreeMap<>();
-        client.callAll(requests, ShardAdminServiceGrpc.getStatsMethod(), timeout)
+        String user = CurrentUser.name();
+        client.callAll(
+                        Maps.transformValues(
+                                requests,
+                                request -> request.toBuilder().setUser(user).build()),
+                        ShardAdminServiceGrpc.getStatsMethod(),
+                        timeout)
                 .forEach((node, outcome) -> {
                     switch (outcome) {
                         case NodeClient.Answered<NodeStats> answered -> nodes.put(node, answered.response());

@@ -19,6 +19,7 @@ import io.diagon.coordinator.core.search.model.SearchSlice;
 import io.diagon.coordinator.core.search.phase.SearchPlanner;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.CurrentUser;
 import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
@@ -231,8 +232,12 @@ public final class PointsInTime {
     public Map<Node, ListReadersResponse> segments(List<SearchContext> contexts) {
         Map<Node, ListReadersRequest> requests = Maps.transformValues(
                 readerIds(contexts),
-                ids -> ListReadersRequest.newBuilder().addAllWithSegments(ids).build());
+                ids -> listRequest().addAllWithSegments(ids).build());
         return client.collectResponses(requests, ShardSearchServiceGrpc.getListReadersMethod(), TIMEOUT);
+    }
+
+    private static ListReadersRequest.Builder listRequest() {
+        return ListReadersRequest.newBuilder().setUser(CurrentUser.name());
     }
 
     private Map<Node, List<String>> readerIds(List<SearchContext> contexts) {
@@ -307,7 +312,8 @@ public final class PointsInTime {
 
     /** Lists the points in time, the oldest first. Those of which no data node answers are missing. */
     public List<Listed> list() {
-        Map<Node, ListReadersRequest> requests = Maps.toMap(dataNodes(), _ -> ListReadersRequest.getDefaultInstance());
+        Map<Node, ListReadersRequest> requests =
+                Maps.toMap(dataNodes(), _ -> listRequest().build());
         record NodeReader(String nodeId, ListReadersResponse.Reader reader) {}
         Map<ByteString, List<NodeReader>> byPointInTime = new HashMap<>();
         client.collectResponses(requests, ShardSearchServiceGrpc.getListReadersMethod(), TIMEOUT)

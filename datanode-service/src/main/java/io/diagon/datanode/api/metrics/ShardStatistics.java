@@ -9,7 +9,6 @@ import io.diagon.datanode.storage.shard.ShardState;
 import io.diagon.datanode.storage.shard.ShardStore;
 import io.diagon.datanode.storage.translog.TranslogStats;
 import io.diagon.error.SearchException;
-import io.diagon.memory.CurrentUser;
 import io.diagon.protocol.cluster.LocalShard;
 import io.diagon.protocol.shard.EngineStats;
 import io.diagon.protocol.shard.SearchGroupStats;
@@ -33,11 +32,11 @@ public final class ShardStatistics {
         this.cache = cache;
     }
 
-    /** Current statistics. The stream calls each engine in the pool, when it reaches the shard. */
+    /** Current statistics. The stream calls each engine in the queue of the current user, when it reaches the shard. */
     public Stream<ShardStats> now(Collection<IndexShard> shards) {
         return of(
                 shards,
-                shard -> CurrentUser.call(shard.index().getOwner(), () -> pool.call(shard.engine()::stats)),
+                shard -> pool.call(shard.engine()::stats),
                 shard -> shard.store().metadataBytes(shard.key()));
     }
 

@@ -1,5 +1,6 @@
 package io.diagon.datanode.api.rpc;
 
+import com.google.protobuf.Message;
 import io.diagon.cluster.ShardKey;
 import io.diagon.datanode.api.metrics.NodeStatistics;
 import io.diagon.datanode.api.metrics.ShardStatistics;
@@ -26,7 +27,6 @@ import io.diagon.protocol.shard.AnalyzeResponse;
 import io.diagon.protocol.shard.AwaitMappingsRequest;
 import io.diagon.protocol.shard.CheckDefinitionRequest;
 import io.diagon.protocol.shard.CheckDefinitionResponse;
-import io.diagon.protocol.shard.EngineStats;
 import io.diagon.protocol.shard.ForceMergeRequest;
 import io.diagon.protocol.shard.NodeAnalyzeRequest;
 import io.diagon.protocol.shard.NodeSamples;
@@ -106,7 +106,7 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
     public void refresh(ShardsRequest request, StreamObserver<ShardsResponse> observer) {
         Calls.answer(observer, () -> {
             ShardsResponse.Builder response =
-                    each(request.getUser(), request.getShardsList(), this::refresh).toBuilder();
+                    each(request, request.getUser(), request.getShardsList(), this::refresh).toBuilder();
             response.getShardsBuilderList()
                     .forEach(result -> Optional.ofNullable(shards.find(ShardKey.of(result.getShard())))
                             .map(groups::find)
@@ -134,7 +134,7 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
 
     @Override
     public void flush(ShardsRequest request, StreamObserver<ShardsResponse> observer) {
-        answerEach(observer, request.getUser(), request.getShardsList(), shard -> {
+        answerEach(observer, request, request.getUser(), request.getShardsList(), shard -> {
             shard.replicaView().catchUp();
             pools.flush().run(shard.maintenance()::flush);
         });
@@ -142,7 +142,7 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
 
     @Override
     public void forceMerge(ForceMergeRequest request, StreamObserver<ShardsResponse> observer) {
-        answerEach(observer, request.getUser(), request.getShardsList(), shard -> {
+        answerEach(observer, request, request.getUser(), request.getShardsList(), shard -> {
             if (shard.assignment().primary()) {
                 pools.forceMerge().run(() -> forceMerge(shard, request));
                 awaitCopies(shard);
@@ -157,9 +157,10 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
 
     @Override
     public void clearCache(ShardsRequest request, StreamObserver<ShardsResponse> observer) {
-        answerEach(observer, request.getUser(), request.getShardsList(), shard -> {
-            request.getFielddataList()
-                    .forEach(field -> pools.warmer().run(() -> shard.engine().clearFielddata(field)));
+        answerEach(observer, request, request.getUser(), request.getShardsList(), shard -> {
+            if (request.getFielddataCount() > 0) {
+                pools.warmer().run(() -> request.getFielddataList().forEach(shard.engine()::clearFielddata));
+            }
             if (!request.getKeepsQueryCache()) {
                 pools.admin().run(() -> shard.engine().clearQueryCache());
             }
@@ -188,7 +189,7 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
     public void reloadAnalyzers(ShardsRequest request, StreamObserver<ShardsResponse> observer) {
         Map<String, List<String>> byIndex = new ConcurrentHashMap<>();
         Calls.answer(observer, () -> {
-            ShardsResponse.Builder response = eachId(request.getUser(), request.getShardsList(), id -> {
+            ShardsResponse.Builder response = eachId(request, request.getUser(), request.getShardsList(), id -> {
                         IndexShard shard = shards.get(id); // a recovering copy has read the files too
                         byIndex.computeIfAbsent(
                                 shard.id().getIndexName(),
@@ -207,6 +208,7 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
     public void awaitMappings(AwaitMappingsRequest request, StreamObserver<ShardsResponse> observer) {
         answerEach(
                 observer,
+                request,
                 FairShare.NO_USER,
                 request.getShardsList(),
                 shard -> shard.awaitMapping(
@@ -237,11 +239,12 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
 
     @Override
     public void stats(NodeStatsRequest request, StreamObserver<NodeStats> observer) {
-        Calls.answerLater(observer, adminMemory, request, FairShare.NO_USER, memory -> {
-            NodeStats stats = statsOf(request, memory);
-            memory.add(2L * stats.getSerializedSize(), "<statistics>");
-            return CompletableFuture.completedFuture(stats);
-        });
+        Calls.answerLater(
+                observer,
+                adminMemory,
+                request,
+                request.getUser(),
+                memory -> CompletableFuture.completedFuture(statsOf(request, memory)));
     }
 
     private NodeStats statsOf(NodeStatsRequest request, ResponseMemory memory) {
@@ -271,8 +274,7 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
             if (own > USUAL_ENGINE_BYTES && engineBytes > MAX_ENGINE_BYTES) {
                 sent.getEngineBuilder().clearCompletion().clearFielddata();
             }
-            EngineStats engine = sent.getEngine();
-            memory.add(FIELD_BYTES * (engine.getCompletionCount() + engine.getFielddataCount()), "<statistics>");
+            memory.add(MessageHeap.of(sent.build()), "<statistics>");
         }
         if (request.getWithNode()) {
             stats.setHost(nodeStatistics.host()).addAllCorruptionMarkers(nodeStatistics.corruptionMarkers());
@@ -314,21 +316,30 @@ public final class ShardAdminGrpcService extends ShardAdminServiceGrpc.ShardAdmi
             ShardsRequest request,
             WorkerPool pool,
             Consumer<IndexShard> work) {
-        answerEach(observer, request.getUser(), request.getShardsList(), shard -> pool.run(() -> work.accept(shard)));
+        answerEach(
+                observer,
+                request,
+                request.getUser(),
+                request.getShardsList(),
+                shard -> pool.run(() -> work.accept(shard)));
     }
 
     private void answerEach(
-            StreamObserver<ShardsResponse> observer, String user, List<ShardId> ids, Consumer<IndexShard> work) {
-        Calls.answer(observer, () -> each(user, ids, work));
+            StreamObserver<ShardsResponse> observer,
+            Message request,
+            String user,
+            List<ShardId> ids,
+            Consumer<IndexShard> work) {
+        Calls.answer(observer, () -> each(request, user, ids, work));
     }
 
-    private ShardsResponse each(String user, List<ShardId> ids, Consumer<IndexShard> work) {
-        return eachId(user, ids, id -> work.accept(shards.awaitStarted(id, 1_000)));
+    private ShardsResponse each(Message request, String user, List<ShardId> ids, Consumer<IndexShard> work) {
+        return eachId(request, user, ids, id -> work.accept(shards.awaitStarted(id, 1_000)));
     }
 
-    private ShardsResponse eachId(String user, List<ShardId> ids, Consumer<ShardId> work) {
+    private ShardsResponse eachId(Message request, String user, List<ShardId> ids, Consumer<ShardId> work) {
         try (RequestMemory memory = adminMemory.open(user)) {
-            memory.add(Calls.THREAD_BYTES * ids.size(), "<shard_tasks>");
+            memory.add(MessageHeap.of(request) + Calls.THREAD_BYTES * ids.size(), "<shard_tasks>");
             return ShardsResponse.newBuilder()
                     .addAllShards(Calls.each(ids, Thread::startVirtualThread, id -> {
                         ShardsResponse.ShardResult.Builder result =

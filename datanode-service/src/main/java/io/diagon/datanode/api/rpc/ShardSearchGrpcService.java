@@ -10,7 +10,6 @@ import io.diagon.datanode.storage.shard.ShardRegistry;
 import io.diagon.engine.Cancellation;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
-import io.diagon.memory.FairShare;
 import io.diagon.memory.Ledger;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.protocol.node.CloseReadersRequest;
@@ -128,7 +127,7 @@ public final class ShardSearchGrpcService extends ShardSearchServiceGrpc.ShardSe
 
     @Override
     public void listReaders(ListReadersRequest request, StreamObserver<ListReadersResponse> observer) {
-        Calls.answerLater(observer, breaker, request, FairShare.NO_USER, memory -> {
+        Calls.answerLater(observer, breaker, request, request.getUser(), memory -> {
             Set<String> withSegments = Set.copyOf(request.getWithSegmentsList());
             ListReadersResponse.Builder response =
                     ListReadersResponse.newBuilder().addAllReaders(readers.pointsInTime());

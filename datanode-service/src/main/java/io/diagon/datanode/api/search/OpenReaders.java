@@ -3,6 +3,7 @@ package io.diagon.datanode.api.search;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.diagon.cluster.ClusterState;
+import io.diagon.datanode.base.admission.ResponseMemory;
 import io.diagon.datanode.storage.shard.IndexShard;
 import io.diagon.datanode.storage.shard.ShardCounters;
 import io.diagon.datanode.storage.shard.ShardRegistry;
@@ -10,6 +11,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.FairShare;
 import io.diagon.memory.Ledger;
+import io.diagon.memory.MessageHeap;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.node.ListReadersResponse;
@@ -87,6 +89,7 @@ public final class OpenReaders {
         this.pointsInTime =
                 ledger.share(Ledger.Item.POINTS_IN_TIME, () -> limits.applyAsInt(Kind.POINT_IN_TIME.limit()));
         this.nanoTime = nanoTime;
+        leases.onRevocation(shard -> closeIf(reader -> reader.shard.equals(shard)));
     }
 
     private static final class OpenReader {
@@ -251,12 +254,14 @@ public final class OpenReaders {
     }
 
     /** The request for the engine. Protobuf merges messages that follow each other. */
-    ByteString searchRequest(NodeQueryRequest request, ShardTarget target) {
+    ByteString searchRequest(NodeQueryRequest request, ShardTarget target, ResponseMemory memory) {
         if (!request.getContinuesScroll()) {
             return request.getShardSearchRequest();
         }
         try {
-            SortKey position = SortKey.parseFrom(scrollPosition(target.getReaderId()));
+            ByteString encoded = scrollPosition(target.getReaderId());
+            memory.add(MessageHeap.of(SortKey.getDescriptor(), encoded), "<scroll_position>");
+            SortKey position = SortKey.parseFrom(encoded);
             return request.getShardSearchRequest()
                     .concat(ShardSearchRequest.newBuilder()
                             .addAllSearchAfter(position.getValuesList())

@@ -460,7 +460,7 @@ public final class QueryPhase {
         }
 
         private ByteString searchEngine(ReaderLeases.Lease lease, long limitMillis) {
-            ByteString request = readers.searchRequest(shared.request, target);
+            ByteString request = readers.searchRequest(shared.request, target, shared.memory);
             Supplier<ByteString> call = () -> lease.searcher()
                     .search(
                             shared.bound == null ? request : shared.bound.addTo(request),

@@ -10,6 +10,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
@@ -27,6 +28,8 @@ public final class ReaderLeases {
 
     private final LongSupplier nanoTime;
     private final Map<IndexShard, ShardLeases> shards = new ConcurrentHashMap<>();
+
+    private volatile Consumer<IndexShard> revocation = _ -> {};
 
     public ReaderLeases(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
@@ -105,7 +108,32 @@ public final class ReaderLeases {
             shards.remove(shard);
             made.closeAll();
         });
+        shard.beforeRedefinition(() -> {
+            if (made.size() > 0 && lacksMemory(shard)) {
+                revocation.accept(shard);
+                made.closeUnused();
+            }
+        });
         return made;
+    }
+
+    /**
+     * Each reader keeps the mapping of its start in the engine, and a replica cannot refuse the next mapping. So the
+     * readers of a shard end at such a change if its owner has no memory left. The listener closes the lasting ones.
+     */
+    void onRevocation(Consumer<IndexShard> listener) {
+        revocation = listener;
+    }
+
+    private static boolean lacksMemory(IndexShard shard) {
+        try {
+            if (!shard.owner().isEmpty() && !shard.remote().isSuspended()) {
+                shard.engine().requireMemory();
+            }
+            return false;
+        } catch (SearchException failure) {
+            return failure.code() == ErrorCode.CIRCUIT_BREAKING;
+        }
     }
 
     /** Closes readers that have no users and are not kept for a fetch phase any more. */

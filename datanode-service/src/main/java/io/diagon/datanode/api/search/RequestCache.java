@@ -24,6 +24,9 @@ public final class RequestCache {
     /** Memory of an entry beside its bytes: objects and hash table. */
     private static final int ENTRY_OVERHEAD_BYTES = 200;
 
+    /** Each search thread would hold its own copy of a larger request, and no account pays for these. */
+    private static final int MAX_REQUEST_BYTES = 256 << 10;
+
     private record Entry(IndexShard shard, long generation, ByteString request) {}
 
     private final Cache<Entry, ByteString> entries;
@@ -34,6 +37,7 @@ public final class RequestCache {
         this.entries = Caffeine.newBuilder()
                 .maximumWeight(maxBytes)
                 .weigher(RequestCache::weight)
+                .executor(Runnable::run) // so entries cannot pile up before their eviction
                 .recordStats()
                 .build();
     }
@@ -52,9 +56,9 @@ public final class RequestCache {
         return entries.getIfPresent(new Entry(shard, generation, request));
     }
 
-    /** Adds a response, unless it is incomplete because of a timeout. */
+    /** Adds a response, unless its request is large, or it is incomplete because of a timeout. */
     void put(IndexShard shard, long generation, ByteString request, ByteString response) {
-        if (!timedOut(response)) {
+        if (request.size() <= MAX_REQUEST_BYTES && !timedOut(response)) {
             // The request may be a part of a much larger message.
             entries.put(new Entry(shard, generation, ByteString.copyFrom(request.asReadOnlyByteBuffer())), response);
             shards.add(shard);

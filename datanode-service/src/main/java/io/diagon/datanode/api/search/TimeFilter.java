@@ -41,6 +41,9 @@ final class TimeFilter {
         UNKNOWN
     }
 
+    /** Each index may have another mapping for each range. */
+    private static final int MAX_KNOWN_RANGES = 1024;
+
     private final ShardSearchRequest search;
     private final Map<MappedRange, TimeRange> wantedRanges = new ConcurrentHashMap<>();
 
@@ -79,6 +82,9 @@ final class TimeFilter {
             String name = range.getField();
             FieldMapping field = name.equals(query.getRange().getField()) ? indexed(mapping, name) : null;
             if (field != null) {
+                if (wantedRanges.size() > MAX_KNOWN_RANGES) {
+                    wantedRanges.clear();
+                }
                 TimeRange wanted =
                         wantedRanges.computeIfAbsent(new MappedRange(query.getRange(), field), this::resolve);
                 return wanted.getMax() < range.getMin() || wanted.getMin() > range.getMax()

@@ -5,6 +5,7 @@ import io.diagon.error.SearchException;
 import io.diagon.memory.CpuScheduler;
 import io.diagon.memory.CurrentUser;
 import io.diagon.memory.FairExecutor;
+import io.diagon.memory.FairShare;
 import io.diagon.memory.Ledger;
 import io.diagon.script.sandbox.SandboxThread;
 import java.time.Duration;
@@ -172,6 +173,10 @@ public final class WorkerPool implements AutoCloseable {
      * the wait, because the work continues.
      */
     public <T> T call(Supplier<T> work) {
+        return call(work, this::execute);
+    }
+
+    private <T> T call(Supplier<T> work, Executor queue) {
         CompletableFuture<T> result = new CompletableFuture<>();
         Runnable task = () -> {
             try {
@@ -187,7 +192,7 @@ public final class WorkerPool implements AutoCloseable {
             activeBeside.decrement();
             completedBeside.increment();
         } else {
-            execute(task);
+            queue.execute(task);
         }
         try {
             return result.join();
@@ -202,6 +207,24 @@ public final class WorkerPool implements AutoCloseable {
     /** Like {@link #call}. */
     public void run(Runnable work) {
         call(() -> {
+            work.run();
+            return work;
+        });
+    }
+
+    /**
+     * Like {@link #call}, for work on a shard of this owner. Without a current user, it waits in the owner's queue. In
+     * a common queue, the long work of one owner would delay the shards of all others.
+     */
+    public <T> T callFor(String owner, Supplier<T> work) {
+        return CurrentUser.name().equals(FairShare.NO_USER)
+                ? call(work, CurrentUser.inQueueOf(owner, task -> execute((FairExecutor.Internal) task::run)))
+                : call(work);
+    }
+
+    /** Like {@link #callFor}. */
+    public void runFor(String owner, Runnable work) {
+        callFor(owner, () -> {
             work.run();
             return work;
         });

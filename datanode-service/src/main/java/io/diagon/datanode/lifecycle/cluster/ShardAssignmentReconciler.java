@@ -279,7 +279,7 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
                 losses.put(key, shard.recovery().losses());
             }
             unwanted.remove(shard);
-            inBackground(key, executor, () -> {
+            inBackground(key, shard.owner(), executor, () -> {
                 shard.close(state.current().indexByUuid(key.indexUuid()).isPresent());
                 shard.filesReleased().join();
                 LOG.info("shard closed [{}][{}]", shard.id().getIndexName(), key.number());
@@ -320,6 +320,10 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
                 .indexByUuid(key.indexUuid())
                 .map(IndexMetadata::getOwner)
                 .orElse(FairShare.NO_USER);
+        inBackground(key, owner, threads, work);
+    }
+
+    private void inBackground(ShardKey key, String owner, Executor threads, Runnable work) {
         busy.add(key);
         try {
             CurrentUser.inQueueOf(owner, threads).execute(() -> {

@@ -265,7 +265,8 @@ public final class RemoteShards {
         private void download() {
             do {
                 node.disk.requireFree(shard.recentStats().getRemoteBytes());
-            } while (!shard.settings().isPartial() && node.pools.restore().call(shard.maintenance()::downloadFile));
+            } while (!shard.settings().isPartial()
+                    && node.pools.restore().callFor(shard.owner(), shard.maintenance()::downloadFile));
         }
 
         private boolean hasManifest() {
@@ -318,7 +319,7 @@ public final class RemoteShards {
         }
 
         private void inPool(Runnable work) {
-            node.pools.remoteWrite().run(work);
+            node.pools.remoteWrite().runFor(shard.owner(), work);
         }
     }
 }

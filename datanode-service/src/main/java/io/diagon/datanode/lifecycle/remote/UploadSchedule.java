@@ -77,7 +77,7 @@ final class UploadSchedule {
         Duration idleAfter = IndexSettings.IDLE_AFTER.in(settings);
         if (scrub.isManifestLost()) {
             shard.remote().resume();
-            pool.run(() -> upload(true));
+            pool.runFor(shard.owner(), () -> upload(true));
         }
         if (shard.remote().isIdle()) {
             whileIdle(index);
@@ -100,7 +100,7 @@ final class UploadSchedule {
             behindSince = Objects.requireNonNullElse(behindSince, System.nanoTime());
             boolean isLate = isQuiet || lag().compareTo(interval) >= 0;
             if (isLate || newBytes(view, manifest) >= UPLOAD_BYTES) {
-                manifest = pool.call(() -> upload(isLate));
+                manifest = pool.callFor(shard.owner(), () -> upload(isLate));
             }
         }
         if (shard.settings().isPartial() && (isQuiet || since(agingSince).compareTo(interval) >= 0)) {
@@ -109,9 +109,11 @@ final class UploadSchedule {
             agingSince = System.nanoTime();
         }
         // An idle shard sends no views, so a refresh would return before the search replicas have its view.
-        if (isQuiet && pool.call(scrub::mayBecomeIdle) && !group.views().hasWaiters()) {
+        if (isQuiet
+                && pool.callFor(shard.owner(), scrub::mayBecomeIdle)
+                && !group.views().hasWaiters()) {
             idleIndex = index;
-            pool.run(shard.maintenance()::flush);
+            pool.runFor(shard.owner(), shard.maintenance()::flush);
             group.idle().markIdle(manifest.view().getCheckpoint(), idleAfter);
         }
     }
@@ -147,11 +149,11 @@ final class UploadSchedule {
         if (mustWake()) {
             group.idle().wake();
         } else if (hasFilesToRelease()) {
-            release(pool.call(() -> upload(false)).view());
+            release(pool.callFor(shard.owner(), () -> upload(false)).view());
             shard.readStats();
         } else if (isRedefined()) {
             shard.remote().resume();
-            pool.run(() -> upload(false));
+            pool.runFor(shard.owner(), () -> upload(false));
             idleIndex = index;
         }
     }
@@ -194,7 +196,7 @@ final class UploadSchedule {
     }
 
     private void release(ShardView uploaded) {
-        pool.run(() -> shard.maintenance().releaseFiles(scrub.releasable(uploaded)));
+        pool.runFor(shard.owner(), () -> shard.maintenance().releaseFiles(scrub.releasable(uploaded)));
     }
 
     private static Duration since(long nanos) {

@@ -143,7 +143,7 @@ final class IncomingSegments {
             engine.verifyReceived(path);
             return;
         }
-        pool.call(() -> {
+        pool.callFor(copy.owner(), () -> {
             engine.verifyReceived(path);
             return path;
         });
@@ -165,7 +165,8 @@ final class IncomingSegments {
         // The heads of new remote segments come from a repository, and no carrier thread may wait for that.
         boolean mayWait = view.getSegmentsList().stream()
                 .anyMatch(segment -> segment.hasLocation() && !installed.contains(segment.getName()));
-        installed = names((mayWait ? pool.orRemote(true).call(install) : install.get()).getSegmentsList().stream());
+        installed = names((mayWait ? pool.orRemote(true).callFor(copy.owner(), install) : install.get())
+                .getSegmentsList().stream());
         try {
             retain(name -> name.endsWith(unfinished) || view.getUpcomingList().contains(name));
         } catch (IOException e) {

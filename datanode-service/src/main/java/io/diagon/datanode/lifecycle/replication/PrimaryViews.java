@@ -52,7 +52,7 @@ public final class PrimaryViews implements ViewListener {
 
     /** Makes everything written before the call searchable on every in-sync copy. See {@link #awaitCopies}. */
     public void refresh(long timeoutMillis) {
-        pool.call(() -> {
+        pool.callFor(shard.owner(), () -> {
             shard.maintenance().refresh();
             return true;
         });
@@ -62,7 +62,7 @@ public final class PrimaryViews implements ViewListener {
     /** Refreshes for a copy or a handoff. They go on without it if the disk or the pool is full. */
     void tryRefresh() {
         try {
-            pool.call(() -> shard.maintenance().refreshUncounted());
+            pool.callFor(shard.owner(), () -> shard.maintenance().refreshUncounted());
         } catch (SearchException e) {
             LOG.debug("primary was not refreshed [{}]", shard.key(), e);
         }

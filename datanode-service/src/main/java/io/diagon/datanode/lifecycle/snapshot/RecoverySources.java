@@ -115,12 +115,15 @@ public final class RecoverySources implements ShardSource {
                 ? idleStats(shard, recorded.getSummary())
                 : Optional.empty();
         // The log of an idle shard is trimmed, so only the first opening of another shard counts on it.
-        Function<ShardConfig, ShardEngine> opener =
-                next -> openNewest(shard, next, idle.isEmpty() && next.getLastGeneration() == 0 ? maxSeqNo : -1);
+        Function<ShardConfig, ShardEngine> opener = next -> idle.isEmpty() && next.getLastGeneration() == 0
+                ? openNewest(shard, next, maxSeqNo)
+                : withinShare(shard.owner(), openNewest(shard, next, -1));
         OnDemandEngine engine = new OnDemandEngine(
                 config,
                 idle.orElse(EngineStats.getDefaultInstance()),
-                next -> Thread.currentThread().isVirtual() ? pool.call(() -> opener.apply(next)) : opener.apply(next));
+                next -> Thread.currentThread().isVirtual()
+                        ? pool.callFor(shard.owner(), () -> opener.apply(next))
+                        : opener.apply(next));
         if (idle.isEmpty()) {
             try {
                 engine.resume();
@@ -130,6 +133,19 @@ public final class RecoverySources implements ShardSource {
             }
         }
         return engine;
+    }
+
+    /** A suspended engine counts as nothing, so an owner may have more of them than fit into its share at once. */
+    private static ShardEngine withinShare(String owner, ShardEngine resumed) {
+        try {
+            if (!owner.isEmpty()) {
+                resumed.requireMemory();
+            }
+            return resumed;
+        } catch (RuntimeException refused) {
+            resumed.close();
+            throw refused;
+        }
     }
 
     /** Empty if the disk has later operations, because the cluster state is old. */

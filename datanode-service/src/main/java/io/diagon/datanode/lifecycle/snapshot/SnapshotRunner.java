@@ -191,7 +191,7 @@ public final class SnapshotRunner implements AutoCloseable {
                     && !Snapshots.isDone(index.getShards(copy.getShard()))
                     && progress.uploading.add(key)) {
                 try {
-                    CurrentUser.inQueueOf(shard.index().getOwner(), uploads)
+                    CurrentUser.inQueueOf(shard.owner(), uploads)
                             .execute(() -> upload(operation, repository, shard, progress));
                 } catch (SearchException queueIsFull) {
                     progress.uploading.remove(key);

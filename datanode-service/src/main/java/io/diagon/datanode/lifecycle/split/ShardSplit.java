@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -47,6 +48,7 @@ final class ShardSplit implements Runnable {
     private static final Logger LOG = LoggerFactory.getLogger(ShardSplit.class);
     private static final int MAX_HANDOFF_LAG = 2000;
     private static final long BATCH_BYTES = 1 << 20;
+    private static final int LARGE_RECORD_BYTES = 8 << 20;
     private static final long TIMEOUT_MILLIS = 30_000;
     private static final Duration PAUSE = Duration.ofMillis(20);
     private static final Duration REPORT_PAUSE = Duration.ofSeconds(1);
@@ -60,27 +62,27 @@ final class ShardSplit implements Runnable {
             DynamicMappingWriter writes,
             WorkerPool pool) {}
 
+    /** Bounds the heap of the splits of one owner. A batch holds its records twice. */
+    record Turns(Semaphore batches, ReentrantLock largeRecord) {}
+
     private final Context context;
     private final IndexShard source;
     private final PrimaryGroup group;
     private final IndexMetadata target;
     private final List<Integer> numbers;
-    private final Semaphore batches;
+    private final Turns turns;
     /** By the number of the new shard. */
     private final Map<Integer, LogCursor> cursors = new HashMap<>();
 
-    /**
-     * @param numbers of the new shards
-     * @param batches has a permit for each batch that the splits of this owner may hold in the heap
-     */
+    /** @param numbers of the new shards */
     ShardSplit(
             Context context,
             IndexShard source,
             PrimaryGroup group,
             IndexMetadata target,
             List<Integer> numbers,
-            Semaphore batches) {
-        this.batches = batches;
+            Turns turns) {
+        this.turns = turns;
         this.context = context;
         this.source = source;
         this.group = group;
@@ -196,11 +198,14 @@ final class ShardSplit implements Runnable {
     /** Returns when all in-sync copies of the new shard have the operations up to the sequence number. */
     private void forward(IndexShard shard, long end) {
         while (shard.replicationState().maxSeqNo() < end) {
-            batches.acquireUninterruptibly();
+            turns.batches.acquireUninterruptibly();
             try {
                 forwardBatch(shard);
             } finally {
-                batches.release();
+                if (turns.largeRecord.isHeldByCurrentThread()) {
+                    turns.largeRecord.unlock();
+                }
+                turns.batches.release();
             }
         }
     }
@@ -208,10 +213,12 @@ final class ShardSplit implements Runnable {
     private void forwardBatch(IndexShard shard) {
         int number = shard.id().getNumber();
         long next = shard.replicationState().maxSeqNo() + 1;
-        List<WriteOperation> operations =
-                cursors.computeIfAbsent(number, _ -> source.translog().cursor()).read(next, BATCH_BYTES).stream()
-                        .flatMap(record -> LogRecords.operations(record).stream())
-                        .toList();
+        List<WriteOperation> operations = cursors
+                .computeIfAbsent(number, _ -> source.translog().cursor())
+                .read(next, BATCH_BYTES, this::awaitTurn)
+                .stream()
+                .flatMap(record -> LogRecords.operations(record).stream())
+                .toList();
         if (operations.isEmpty()) {
             throw new SearchException(
                     ErrorCode.ILLEGAL_STATE, "log no longer has the operations that a new shard needs [" + next + "]");
@@ -222,8 +229,10 @@ final class ShardSplit implements Runnable {
         context.state()
                 .current()
                 .indexByUuid(target.getUuid())
-                .ifPresent(index -> context.pool().run(() -> shard.engine().applyMapping(index.getMapping())));
-        context.pool().run(shard.engine()::requireMemory); // each operation is a tombstone in all other shards
+                .ifPresent(index -> context.pool()
+                        .runFor(shard.owner(), () -> shard.engine().applyMapping(index.getMapping())));
+        // Each operation is a tombstone in all other shards.
+        context.pool().runFor(shard.owner(), shard.engine()::requireMemory);
         context.groups()
                 .of(shard, TIMEOUT_MILLIS)
                 .replicate(
@@ -233,6 +242,12 @@ final class ShardSplit implements Runnable {
                                         .map(operation -> inShard(operation, number))
                                         .toList()),
                         TIMEOUT_MILLIS);
+    }
+
+    private void awaitTurn(int recordBytes) {
+        if (recordBytes > LARGE_RECORD_BYTES && !turns.largeRecord.isHeldByCurrentThread()) {
+            turns.largeRecord.lock();
+        }
     }
 
     /** The shard may have an older document with the same id and another routing, which the operation has replaced. */
@@ -265,7 +280,8 @@ final class ShardSplit implements Runnable {
                             shard,
                             shard.engine(),
                             operations,
-                            part -> context.pool().call(() -> shard.engine().write(part)));
+                            part -> context.pool()
+                                    .callFor(shard.owner(), () -> shard.engine().write(part)));
         }
 
         @Override

@@ -18,12 +18,13 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.locks.ReentrantLock;
 
 /** Runs a {@link ShardSplit} for each primary on this node whose index is being split. Thread-safe. */
 public final class Splits {
     private static final int BATCHES_OF_OWNER = 4;
 
-    private final Map<String, Semaphore> batches = new HashMap<>();
+    private final Map<String, ShardSplit.Turns> turns = new HashMap<>();
     private final ShardSplit.Context context;
     /** The new index and the number of the source shard. */
     private final Set<ShardKey> started = new HashSet<>();
@@ -61,8 +62,10 @@ public final class Splits {
                                     group,
                                     target,
                                     DocumentRouter.overlapping(source, number, target),
-                                    batches.computeIfAbsent(
-                                            source.getOwner(), _ -> new Semaphore(BATCHES_OF_OWNER, true))));
+                                    turns.computeIfAbsent(
+                                            source.getOwner(),
+                                            _ -> new ShardSplit.Turns(
+                                                    new Semaphore(BATCHES_OF_OWNER, true), new ReentrantLock(true)))));
                 }
             }
         }

@@ -26,6 +26,7 @@ final class EngineDefinition {
     private final Semaphore applying = new Semaphore(1);
 
     private volatile IndexMetadata wanted;
+    private volatile Runnable beforeChange = () -> {};
     private AnalysisSettings appliedAnalysis;
     /** The mapping for the engine is not kept: its parsed settings can be much larger than those of the state. */
     private IndexMetadata applied;
@@ -36,6 +37,10 @@ final class EngineDefinition {
         this.wanted = index;
         this.appliedAnalysis = index.getAnalysis();
         this.applied = index;
+    }
+
+    void beforeChange(Runnable listener) {
+        beforeChange = listener;
     }
 
     void set(IndexMetadata index) {
@@ -67,7 +72,11 @@ final class EngineDefinition {
 
     private void applyInBackground(@Nullable OpenedShard open) {
         try {
-            applyAndRelease(open, wanted);
+            try {
+                beforeChange.run();
+            } finally {
+                applyAndRelease(open, wanted);
+            }
         } catch (SearchException failure) {
             LOG.warn("a shard can not apply its mapping yet [{}]", wanted.getName(), failure);
         }

@@ -145,8 +145,8 @@ public final class IndexShard {
         if (!index.equals(appliedIndex)) {
             settings = ShardSettings.of(index);
             definition.set(index);
-            appliedIndex = index;
         }
+        appliedIndex = index; // an equal copy would be compared again
         if (!wanted.equals(assignment()) && !assignment().isPromotedBy(wanted)) {
             assign(wanted);
         }
@@ -356,6 +356,11 @@ public final class IndexShard {
         lifecycle.onClose(listener);
     }
 
+    /** Sets the listener that runs in a pool before the engine gets a new mapping or new analyzers. */
+    public void beforeRedefinition(Runnable listener) {
+        definition.beforeChange(listener);
+    }
+
     /** Adds a listener that runs on a virtual thread when the shard has started. */
     public void onStarted(Runnable listener) {
         lifecycle.onStarted(listener);
@@ -442,6 +447,11 @@ public final class IndexShard {
     /** As of the last {@link #update}. */
     public IndexMetadata index() {
         return appliedIndex;
+    }
+
+    /** The user whose queues take the work on this shard. */
+    public String owner() {
+        return index().getOwner();
     }
 
     /** Tells which reads this copy can answer. A primary has one too. */

@@ -164,7 +164,7 @@ public final class MaintenanceScheduler {
         }
         long changes = shard.maintenance().changes();
         task.isRunning = true;
-        Executor threads = CurrentUser.inQueueOf(shard.index().getOwner(), poolOf(kind)::execute);
+        Executor threads = CurrentUser.inQueueOf(shard.owner(), poolOf(kind)::execute);
         try {
             threads.execute(() -> {
                 try {

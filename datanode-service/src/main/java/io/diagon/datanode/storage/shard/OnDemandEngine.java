@@ -232,7 +232,7 @@ public final class OnDemandEngine implements ShardEngine {
     @Override
     public void applyMapping(IndexMapping mapping) {
         synchronized (this) {
-            if (mapping.getVersion() >= config.getMapping().getVersion()) {
+            if (!isClosed && mapping.getVersion() >= config.getMapping().getVersion()) {
                 config = shared(config.toBuilder()
                         .setMapping(
                                 mapping.hasSettings()
@@ -371,6 +371,8 @@ public final class OnDemandEngine implements ShardEngine {
                 releaseAnalyzers.run();
             }
             isClosed = true;
+            // A scroll keeps its closed shard.
+            config = config.toBuilder().clearMapping().clearAnalysis().build();
         }
         transition.lock();
         try {

@@ -66,7 +66,7 @@ public final class ShardCounters {
     }
 
     /** Further groups are not counted. They stay as long as the shard, and a node may have a thousand shards. */
-    private static final int MAX_BYTES_OF_GROUPS = 48 << 10;
+    private static final int MAX_BYTES_OF_GROUPS = 16 << 10;
 
     private static final int GROUP_BYTES = 400;
 

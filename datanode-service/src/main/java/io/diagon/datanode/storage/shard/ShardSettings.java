@@ -59,6 +59,9 @@ public record ShardSettings(
      */
     private static final int DENSE_LEVEL = 4;
 
+    /** Each segment takes heap and a memory map. With a lower limit, tiny ones would never merge. */
+    private static final long MIN_MERGED_BYTES = 32 << 20;
+
     static ShardSettings of(IndexMetadata index) {
         Map<String, String> settings = index.getSettingsMap();
         return new ShardSettings(
@@ -118,7 +121,7 @@ public record ShardSettings(
                 .setShardNumber(shard)
                 .setOwner(NativeGroups.keyOf(Sender.of(index.getOwner()).group()))
                 .setMaxResultWindow(IndexSettings.MAX_RESULT_WINDOW.in(settings))
-                .setMaxMergedSegmentBytes(Math.max(1, IndexSettings.MAX_MERGED_SEGMENT.in(settings)))
+                .setMaxMergedSegmentBytes(Math.max(MIN_MERGED_BYTES, IndexSettings.MAX_MERGED_SEGMENT.in(settings)))
                 .setThrottleMerges(IndexSettings.MERGE_THROTTLE.in(settings))
                 .addAllIndexSort(IndexSortSettings.parse(settings))
                 .setCompressionLevel(compressionLevel(settings))

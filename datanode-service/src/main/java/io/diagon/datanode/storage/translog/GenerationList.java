@@ -14,6 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The generations of a log, oldest first; the last one is written to. Thread-safe. */
 final class GenerationList {
+    /** Each flush begins a generation, which takes heap and a file however small it is. */
+    private static final int MAX_RETAINED = 1000;
+
     private final Path directory;
     private final Deque<Generation> generations = new ArrayDeque<>();
     private long committedSeqNo = -1;
@@ -99,7 +102,7 @@ final class GenerationList {
         List<Generation> removed = new ArrayList<>();
         while (generations.size() > 1) {
             Generation oldest = generations.getFirst();
-            if (oldest.maxSeqNo() > committed || bytes <= retainedBytes) {
+            if (oldest.maxSeqNo() > committed || (bytes <= retainedBytes && generations.size() <= MAX_RETAINED)) {
                 break;
             }
             bytes -= oldest.bytes();

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntConsumer;
 
 /** Reads a log while it is being written to. Keeps no file open between reads. Not thread-safe. */
 public final class LogCursor {
@@ -32,6 +33,11 @@ public final class LogCursor {
      * compression. Empty: the log does not have the sequence number. A read is fastest if it continues the last one.
      */
     public List<LogRecord> read(long seqNo, long operationBytes) {
+        return read(seqNo, operationBytes, _ -> {});
+    }
+
+    /** @param beforeRecord gets the bytes of each record before it goes to the heap, and may wait */
+    public List<LogRecord> read(long seqNo, long operationBytes, IntConsumer beforeRecord) {
         Generation holding = generations.holding(seqNo);
         if (holding == null) {
             return List.of();
@@ -46,7 +52,7 @@ public final class LogCursor {
                     new DataInputStream(new BufferedInputStream(new FileInputStream(file.getFD()), BUFFER_BYTES));
             List<LogRecord> records = new ArrayList<>();
             for (long bytes = 0; position < holding.bytes() && bytes < operationBytes; ) {
-                LogRecord record = nextRecord(input, holding);
+                LogRecord record = nextRecord(input, holding, beforeRecord);
                 LogRecords.slice(record, seqNo, Long.MAX_VALUE).ifPresent(records::add);
                 bytes += records.isEmpty() ? 0 : record.getOperationBytes();
             }
@@ -59,9 +65,12 @@ public final class LogCursor {
         }
     }
 
-    private LogRecord nextRecord(DataInputStream input, Generation holding) throws IOException {
+    private LogRecord nextRecord(DataInputStream input, Generation holding, IntConsumer beforeRecord)
+            throws IOException {
+        int length = input.readInt();
+        beforeRecord.accept(length);
         byte[] payload = GenerationReader.payload(
-                input, input.readInt(), input.readInt(), holding.bytes() - position - RecordFormat.RECORD_HEADER_BYTES);
+                input, length, input.readInt(), holding.bytes() - position - RecordFormat.RECORD_HEADER_BYTES);
         if (payload == null) {
             throw new SearchException(
                     ErrorCode.CORRUPT_INDEX, "translog is damaged [" + holding.path() + ", " + position + "]");

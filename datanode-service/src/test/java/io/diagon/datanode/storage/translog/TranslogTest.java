@@ -242,6 +242,20 @@ class TranslogTest {
     }
 
     @Test
+    void manyTinyGenerationsAreNotRetained() {
+        Translog log = open();
+        for (int seqNo = 0; seqNo < 1100; seqNo++) {
+            log.append(operations(seqNo, seqNo + 1));
+            log.roll();
+        }
+
+        log.trim(49, Long.MAX_VALUE);
+
+        assertThat(file(50)).doesNotExist();
+        assertThat(file(51)).as("not committed").exists();
+    }
+
+    @Test
     void missingGenerationIsCorruption() throws IOException {
         Translog log = open();
         log.append(operations(0, 3));
