@@ -7,6 +7,7 @@
 #include "base/error.h"
 #include "base/hash_map.h"
 #include "base/text_library.h"
+#include "mapping/field_names.h"
 #include "mapping/schema.h"
 #include "values/date.h"
 #include "values/number.h"
@@ -167,6 +168,15 @@ void add_properties(const Properties& missing, Properties& into) {
   }
 }
 
+// Segments derive the parent of a nested object from its name. No master checks the fields of a percolated document.
+void check_objects(const Properties& missing, int level) {
+  for (const auto& field : missing) {
+    if (level > kMaxMappedLevels || (is_object(field.type()) && field.name().find('.') != std::string::npos))
+      throw Error(ErrorCode::kMapperParsing, "Invalid field name [" + field.name() + "]");
+    check_objects(field.properties(), level + 1);
+  }
+}
+
 }  // namespace
 
 void add_fields(const v1::IndexMapping& missing, v1::IndexMapping& into) {
@@ -175,6 +185,7 @@ void add_fields(const v1::IndexMapping& missing, v1::IndexMapping& into) {
 
 std::shared_ptr<const Schema> with_fields(const Schema& schema, const v1::IndexMapping& missing) {
   check_path_bytes(path_bytes(missing.properties(), 0));
+  check_objects(missing.properties(), 1);
   v1::IndexMapping mapping = schema.mapping();
   add_fields(missing, mapping);
   mapping.set_version(mapping.version() + 1);

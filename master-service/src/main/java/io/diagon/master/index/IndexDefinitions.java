@@ -109,7 +109,6 @@ public final class IndexDefinitions {
                 && field.getNormalizer().isEmpty()
                 && field.getFormat().isEmpty()
                 && field.getOtherParametersCount() == 0
-                && field.getRelationsCount() == 0 // a parent may take the name of a field that only the engine knows
                 // The engine derives analyzers for these, and may have to load Lucene.
                 && field.getType() != FieldType.SEARCH_AS_YOU_TYPE
                 && !field.hasIndexPrefixes()

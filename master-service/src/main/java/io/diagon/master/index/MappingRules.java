@@ -212,7 +212,12 @@ public final class MappingRules {
         for (FieldMapping field : siblings) {
             String path = prefix + field.getName();
             List<String> suffixes = new ArrayList<>(List.of(""));
-            field.getRelationsList().forEach(relation -> suffixes.add('#' + relation.getParent()));
+            for (var relation : field.getRelationsList()) {
+                if (relation.getParent().endsWith(".")) { // like the engine's names, also those of older mappings
+                    throw parsingError("Invalid relation name [" + relation.getParent() + "]");
+                }
+                suffixes.add('#' + relation.getParent());
+            }
             if (field.getType() == FieldType.SEARCH_AS_YOU_TYPE) {
                 suffixes.add("._index_prefix");
             }

@@ -105,7 +105,7 @@ class OddSourceTest extends SharedClusterTest {
             {"mappings": {"properties": {
               "j#a": {"type": "text", "fielddata": true, "fielddata_frequency_filter": {"min": 0, "max": 5}},
               "j": {"type": "join", "relations": {
-                "a.{\\"min\\":0.0,\\"max\\":5.0,\\"min_segment_size\\":0}.": "c"}}}}}""", "more than once");
+                "a.{\\"min\\":0.0,\\"max\\":5.0,\\"min_segment_size\\":0}.": "c"}}}}}""", "Invalid relation");
     }
 
     @Test
@@ -117,6 +117,17 @@ class OddSourceTest extends SharedClusterTest {
         assertBadRequest("POST", "/two-types/_search", """
             {"query": {"percolate": {"field": "q",
               "documents": [{"a.keyword": 1125899906842624}, {"a": "x"}]}}}""", "a.keyword");
+    }
+
+    @Test
+    void percolatedDocumentsGetNoObjectWithADottedName() {
+        rest.put("/dotted", """
+            {"mappings": {"properties": {"q": {"type": "percolator"}}, "dynamic_templates": [{"t": {"match": "x",
+              "mapping": {"type": "object", "disable_objects": true,
+                "properties": {"a.b": {"type": "nested"}}}}}]}}""");
+
+        assertBadRequest("POST", "/dotted/_search", """
+            {"query": {"percolate": {"field": "q", "documents": [{"x": {"a.b": {}}}]}}}""", "a.b");
     }
 
     @Test
