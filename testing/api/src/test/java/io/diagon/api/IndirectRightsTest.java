@@ -250,7 +250,10 @@ class IndirectRightsTest extends SecureClusterTest {
         eve.ok("PUT", "/eve1", "{\"aliases\": {\"eve-alias\": {}}}");
         eve.ok("PUT", "/_template/eve", template.formatted("eve-next"));
 
+        ADMIN.ok("PUT", "/_template/ruled", template.formatted("ruled-all").replace("eve-later", "eve-shared"));
+
         assertThat(eve.status("PUT", "/eve1/_alias/ruled-2", "")).isEqualTo(403);
+        assertThat(eve.status("PUT", "/eve1/_alias/eve-shared", "")).isEqualTo(403);
         assertThat(eve.status("PUT", "/_template/eve", template.formatted("ruled-2")))
                 .isEqualTo(403);
     }

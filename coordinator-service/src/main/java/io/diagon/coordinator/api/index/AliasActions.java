@@ -4,6 +4,7 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.index.AliasJson;
+import io.diagon.coordinator.core.index.DefinitionPermission;
 import io.diagon.coordinator.core.index.IndexBlocks;
 import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.coordinator.core.index.IndexResolver;
@@ -127,6 +128,7 @@ public final class AliasActions {
     private void add(List<IndexMetadata> indices, List<String> aliases, AliasMetadata metadata) {
         for (String alias : aliases) {
             IndexNames.checkAlias(alias);
+            DefinitionPermission.checkAlias(state, alias, access);
             for (IndexMetadata index : indices) {
                 access.checkAlias(alias, index);
                 AliasJson.checkFilter(alias, metadata, index.getMapping());

@@ -13,7 +13,7 @@ import java.util.List;
  * Others may write into a new index, and its mapping decides which of their documents a rule hides. So a user with
  * document or field rules on the index creates it only from its templates.
  */
-final class DefinitionPermission {
+public final class DefinitionPermission {
     private DefinitionPermission() {}
 
     static void check(ClusterState state, ClusterCommand command, Access access) {
@@ -54,6 +54,13 @@ final class DefinitionPermission {
         if (!index.getName().isEmpty()) { // a split in place keeps its index
             access.checkDefinition(() -> withAliasesOfTemplates(state, index));
         }
+        index.getAliasesMap().keySet().forEach(alias -> checkAlias(state, alias, access));
+    }
+
+    /** An alias takes the writes of a future index with its name. Templates may give that index names with rules. */
+    public static void checkAlias(ClusterState state, String alias, Access access) {
+        access.checkDefinition(() -> withAliasesOfTemplates(
+                state, IndexMetadata.newBuilder().setName(alias).build()));
     }
 
     private static IndexMetadata withAliasesOfTemplates(ClusterState state, IndexMetadata index) {
