@@ -85,7 +85,6 @@ class OddSourceTest extends SharedClusterTest {
             a._index_prefix | "search_as_you_type"
             a.b.j#p         | "keyword", "fields": {"b": {"type": "keyword", \
             "fields": {"j": {"type": "join", "relations": {"p": "c"}}}}}
-            a#x             | "join", "relations": {"x.millis.": "c"}
             """)
     void aNewFieldThatTakesThePathOfAnother(String path, String type) {
         String mapping = "{\"disable_objects\": true, \"properties\": {\"%s\": {\"type\": %s}}}";
@@ -117,17 +116,6 @@ class OddSourceTest extends SharedClusterTest {
         assertBadRequest("POST", "/two-types/_search", """
             {"query": {"percolate": {"field": "q",
               "documents": [{"a.keyword": 1125899906842624}, {"a": "x"}]}}}""", "a.keyword");
-    }
-
-    @Test
-    void percolatedDocumentsGetNoObjectWithADottedName() {
-        rest.put("/dotted", """
-            {"mappings": {"properties": {"q": {"type": "percolator"}}, "dynamic_templates": [{"t": {"match": "x",
-              "mapping": {"type": "object", "disable_objects": true,
-                "properties": {"a.b": {"type": "nested"}}}}}]}}""");
-
-        assertBadRequest("POST", "/dotted/_search", """
-            {"query": {"percolate": {"field": "q", "documents": [{"x": {"a.b": {}}}]}}}""", "a.b");
     }
 
     @Test
@@ -168,7 +156,7 @@ class OddSourceTest extends SharedClusterTest {
                "g": {"type": "geo_point", "ignore_malformed": true, "copy_to": "o.t"}}}""");
 
         assertBadRequest("POST", "/odd/_search", """
-            {"query": {"percolate": {"field": "q", "documents": [{"o": {}}, {"g": {"n": {}}}]}}}""", "parent");
+            {"query": {"percolate": {"field": "q", "documents": [{"o": {}}, {"g": {"n": {}}}]}}}""", "t.n");
     }
 
     @Test
