@@ -226,6 +226,8 @@ class Dates {
       format_.emplace(spec.source().format());
     auto range = value_bounds(source, context);
     if (!range) return;
+    // NaN is the greatest value of a column, and would be the year 1970.
+    if (std::isnan(source.to_double(range->second))) reject_argument("the aggregation needs dates, found [NaN]");
     // The longest interval is a year, if not fixed.
     int64_t margin = zone_.is_utc() ? 0 : std::max(spec.fixed_millis(), 366 * kDayMillis) + kDayMillis;
     codes_ = {key_of(range->first) - margin, key_of(range->second) + margin};
@@ -341,7 +343,7 @@ class CodeReader final : public KeySource {
       codes_.resize(docs.size());
       column_->codes.gather(docs, codes_.data());
       for (uint64_t& code : codes_) values_.code_of(column_->value_of(code), code);
-      return;
+      return check_range(codes_);
     }
     codes_.clear();
     ends_.resize(docs.size());
@@ -356,6 +358,7 @@ class CodeReader final : public KeySource {
           if (missing_) codes_.push_back(*missing_);
           ends_[i] = static_cast<uint32_t>(codes_.size());
         });
+    check_range(codes_);
     if (column_ != nullptr && column_->multi_valued()) deduplicate();
   }
 
@@ -365,6 +368,7 @@ class CodeReader final : public KeySource {
     std::pair<uint64_t, uint64_t> codes;
     values_.code_of(column_->value_of(bounds.least), codes.first);
     values_.code_of(column_->value_of(bounds.greatest), codes.second);
+    check_range(std::array{codes.first, codes.second});
     return codes;
   }
 
@@ -391,6 +395,14 @@ class CodeReader final : public KeySource {
   void write(uint64_t code, v1::CompositeValue& out) const override { values_.write(code, out); }
 
  private:
+  // A greater code would change the code of another source in the same word, perhaps to that of a hidden term.
+  void check_range(std::span<const uint64_t> codes) const {
+    if constexpr (std::is_same_v<Codes, Ordinals>) return;
+    bool exceeds = false;
+    for (uint64_t code : codes) exceeds |= code > max_code_;
+    if (exceeds) reject_argument("a value of a source is out of the range of its keys");
+  }
+
   void deduplicate() {
     uint32_t begin = 0, kept = 0;
     for (uint32_t& end : ends_) {

@@ -56,6 +56,10 @@ class HiddenDocumentsTest extends SecureClusterTest {
         'aggs': {'c': {'composite': {'sources': [{'a': {'terms': {'field': 'k'}}}, {'b': {'terms': {'field': 'flag'}}}],
           'after': {'a': 's003', 'b': 'bad'}}}}""",
                 """
+        'aggs': {'c': {'composite': {'sources': [{'a': {'terms': {'field': 'k'}}},
+          {'b': {'date_histogram': {'field': '..script0', 'fixed_interval': '1d'}}},
+          {'c': {'histogram': {'script': '[2e18, Double.NaN]', 'interval': 1}}}]}}}""",
+                """
         'aggs': {'t': {'terms': {'field': 'n', 'size': 1, 'shard_size': 1, 'missing': -30000},
           'aggs': {'p': {'percentiles': {'field': 'sign', 'hdr': {}}}}}}""",
                 "'aggs': {'s': {'diversified_sampler': {'field': 'many'}}}",
