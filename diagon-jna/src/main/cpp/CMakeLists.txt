@@ -60,12 +60,14 @@ foreach(source ${protos})
   add_custom_command(
     OUTPUT ${generated}
     COMMAND ${Protobuf_PROTOC_EXECUTABLE} -I ${proto_root} --cpp_out=lite:${proto_out} --dependency_out=${proto_out}/${name}.d diagon/v1/${name}.proto
-    DEPENDS ${source}
+    COMMAND sed -i -f ${CMAKE_CURRENT_SOURCE_DIR}/exception_safety.sed ${generated}
+    DEPENDS ${source} exception_safety.sed
     DEPFILE ${proto_out}/${name}.d)
   list(APPEND proto_sources ${generated})
 endforeach()
 add_library(diagon_proto OBJECT ${proto_sources})
 target_include_directories(diagon_proto SYSTEM PUBLIC ${proto_out})
+target_include_directories(diagon_proto PRIVATE ${CMAKE_CURRENT_SOURCE_DIR})
 target_compile_options(diagon_proto PRIVATE -fvisibility=hidden)
 # Most messages are decoded once for each request, so -O1 is enough: it adds about 2,000 instructions to a search. The cost of the others grows with
 # the number of buckets and values.

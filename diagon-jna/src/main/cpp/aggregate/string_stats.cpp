@@ -6,6 +6,7 @@
 #include "aggregate/bucket_ords.h"
 #include "aggregate/values_source.h"
 #include "base/cancellation.h"
+#include "base/message_fields.h"
 #include "base/utf8.h"
 
 namespace diagon {
@@ -40,8 +41,8 @@ class StringStatsAggregator final : public Aggregator {
     auto characters = characters_.ords_of_owner(owner);
     reserve_memory(context_, characters.size() * 32);
     for (uint32_t character : characters) {
-      (*partial.mutable_characters())[static_cast<uint32_t>(characters_.key(character))] =
-          characters_.counts[character];
+      const auto code_point = static_cast<uint32_t>(characters_.key(character));
+      change_map([&] { (*partial.mutable_characters())[code_point] = characters_.counts[character]; });
     }
   }
 

@@ -10,6 +10,7 @@
 #include <cstdlib>
 #include <ctime>
 #include <new>
+#include <utility>
 
 #include "base/cancellation.h"
 #include "base/group_memory.h"
@@ -20,12 +21,12 @@ namespace {
 
 using Work = AllocationGuard::Work;
 
-// A check takes about 10 us, and filling this many bytes takes milliseconds.
-constexpr size_t kCheckInterval = size_t{8} << 20;
+constexpr size_t kCheckInterval = AllocationGuard::kCheckInterval;
 constexpr size_t kAdmissionInterval = size_t{1} << 20;
 constexpr size_t kUnguarded = SIZE_MAX;
 
 std::atomic<uint64_t> process_limit{0};
+std::atomic<size_t> bytes_until_first_check{kCheckInterval};
 thread_local size_t bytes_until_check = kUnguarded;
 thread_local uint64_t allocated_bytes = 0;
 thread_local bool is_guarded = false;
@@ -97,7 +98,7 @@ AllocationGuard::AllocationGuard(Work work) noexcept : is_outermost_(!is_guarded
   if (!is_outermost_) return;
   is_guarded = true;
   guarded_work = work;
-  bytes_until_check = kCheckInterval;
+  bytes_until_check = bytes_until_first_check.load(std::memory_order_relaxed);
 }
 
 AllocationGuard::~AllocationGuard() {
@@ -107,11 +108,15 @@ AllocationGuard::~AllocationGuard() {
   if (group_memory.is_open()) group_memory.close();
 }
 
-AllocationGuard::Pause::Pause() noexcept : bytes_until_check_(bytes_until_check) { bytes_until_check = kUnguarded; }
-AllocationGuard::Pause::~Pause() { bytes_until_check = bytes_until_check_; }
+AllocationGuard::Pause::Pause() noexcept
+    : bytes_until_check_(std::exchange(bytes_until_check, kUnguarded)), allocated_bytes_(allocated_bytes) {}
+
+AllocationGuard::Pause::~Pause() {
+  bytes_until_check = bytes_until_check_ - std::min<uint64_t>(bytes_until_check_, allocated_bytes - allocated_bytes_);
+}
 
 void AllocationGuard::admit(size_t bytes) {
-  if (bytes >= kCheckInterval) check_process(bytes);
+  if (bytes >= bytes_until_check) check_process(bytes);
 }
 
 void AllocationGuard::admit_growth() {
@@ -132,7 +137,10 @@ void AllocationGuard::check_revoked() {
   if (GroupMemory::is_any_open() && group_memory.is_revoked()) throw std::bad_alloc();
 }
 
-void AllocationGuard::set_process_limit(uint64_t bytes) noexcept { process_limit = bytes; }
+void AllocationGuard::set_process_limit(uint64_t bytes, size_t unchecked_bytes) noexcept {
+  process_limit = bytes;
+  bytes_until_first_check = unchecked_bytes;
+}
 
 uint64_t thread_allocated_bytes() noexcept { return allocated_bytes; }
 

@@ -28,7 +28,8 @@ class AllocationGuard {
   AllocationGuard(const AllocationGuard&) = delete;
   AllocationGuard& operator=(const AllocationGuard&) = delete;
 
-  // Suspends the guard of the thread, for small changes of shared state that cannot be undone.
+  // Suspends the guard of the thread, for small changes of shared state that cannot be undone. Their bytes count
+  // for the next check.
   class Pause {
    public:
     Pause() noexcept;
@@ -37,10 +38,11 @@ class AllocationGuard {
 
    private:
     size_t bytes_until_check_;
+    uint64_t allocated_bytes_;
   };
 
   // Within a guard: throws std::bad_alloc unless the process has room for this many bytes, which the thread will
-  // allocate later or with malloc.
+  // allocate later or with malloc. Few bytes pass until the next check is due.
   static void admit(size_t bytes);
 
   // These precede a call, and throw std::bad_alloc if the process is full without its large requests: the first at the
@@ -57,8 +59,12 @@ class AllocationGuard {
   // Throws std::bad_alloc if another group has reclaimed the memory of this thread.
   static void check_revoked();
 
+  // A check takes about 10 us, and filling this many bytes takes milliseconds.
+  static constexpr size_t kCheckInterval = size_t{8} << 20;
+
   // bytes: of resident memory without mapped files. 0 means no limit, which is the default. Thread-safe.
-  static void set_process_limit(uint64_t bytes) noexcept;
+  // unchecked_bytes: of a guard before its first check. Fault injection chooses the refused allocation with it.
+  static void set_process_limit(uint64_t bytes, size_t unchecked_bytes = kCheckInterval) noexcept;
 
  private:
   bool is_outermost_;

@@ -6,6 +6,7 @@
 #include "base/depth_guard.h"
 #include "base/error.h"
 #include "base/hash_map.h"
+#include "base/message_fields.h"
 #include "base/text_library.h"
 #include "mapping/field_names.h"
 #include "mapping/schema.h"
@@ -99,7 +100,7 @@ void set_date_format(v1::FieldMapping& field, const std::string& detected) {
   const std::string first = detected.substr(0, detected.find("||"));
   // The parameter is JSON, which the schema reads without escapes.
   if (std::ranges::none_of(first, [](unsigned char c) { return c < ' ' || c == '"' || c == '\\'; }))
-    field.mutable_other_parameters()->insert({"print_format", '"' + first + '"'});
+    change_map([&] { field.mutable_other_parameters()->insert({"print_format", '"' + first + '"'}); });
 }
 
 void add_keyword(v1::FieldMapping& field) {

@@ -1,5 +1,6 @@
 // Over 400 lines, because the definition of a field and of its hidden multi-fields is built in one pass.
 #include "mapping/schema.h"
+#include "base/message_fields.h"
 #include "mapping/field_names.h"
 
 #include <simdjson.h>
@@ -296,7 +297,7 @@ FieldDef* Schema::add_field(const v1::FieldMapping& mapping, const std::string& 
     v1::FieldMapping millis;
     millis.set_type(v1::DATE);
     millis.set_format(field.format->pattern());
-    *millis.mutable_other_parameters() = mapping.other_parameters();
+    merge_field(mapping.other_parameters(), *millis.mutable_other_parameters());
     millis.set_doc_values(field.doc_values);
     field.millis = add_field(millis, name + ".millis.", nested);
   }

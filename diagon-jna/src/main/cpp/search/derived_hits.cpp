@@ -2,6 +2,7 @@
 
 #include <set>
 
+#include "base/message_fields.h"
 #include "query/children.h"
 #include "query/clauses/clauses.h"
 #include "search/highlight/field_highlighter.h"
@@ -24,7 +25,7 @@ void add_derived_values(const DerivedField& derived, size_t segment, uint32_t do
   const FieldDef& field = derived.field();
   out.set_field(field.name);
   if (!field.is_date()) {
-    *out.mutable_objects() = derived.values(segment, {&doc, 1}).texts();
+    merge_field(derived.values(segment, {&doc, 1}).texts(), *out.mutable_objects());
     return;
   }
   *out.mutable_format() = field.value_format();

@@ -9,6 +9,7 @@
 
 #include "base/cancellation.h"
 #include "base/event_loop.h"
+#include "base/message_fields.h"
 #include "encoding/packing.h"
 #include "mapping/schema.h"
 #include "mapping/source_filter.h"
@@ -247,7 +248,7 @@ void DocumentFetcher::Parts::add_script_fields(size_t segment, uint32_t doc, v1:
     if (values.texts().empty()) continue;
     v1::FieldValues& field = *out.add_fields();
     field.set_field(spec.script_fields(static_cast<int>(i)).name());
-    *field.mutable_objects() = std::move(*values.mutable_texts());
+    merge_field(values.texts(), *field.mutable_objects());
   }
 }
 

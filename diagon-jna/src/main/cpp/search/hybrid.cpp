@@ -53,8 +53,8 @@ void search_hybrid(const QueryContext& context, const v1::ShardSearchRequest& re
   part.clear_aggregations();
   part.clear_sort();
   v1::BoolQuery& hybrid = find_hybrid(*part.mutable_query());
-  const auto queries = hybrid.should();
-  for (const v1::Query& query : queries) {
+  const v1::BoolQuery all = hybrid;
+  for (const v1::Query& query : all.should()) {
     hybrid.clear_should();
     *hybrid.add_should() = query;
     const v1::TopHits hits = part.collapse_field().empty() ? top_hits(context, part) : hits_with_groups(context, part);

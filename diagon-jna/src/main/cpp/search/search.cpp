@@ -79,8 +79,8 @@ v1::TermStatistics collect_statistics(const QueryContext& context, const v1::Sha
 
 // Arena for the messages of one request. Its first block is on the stack.
 //
-// Never move-assign another message to one of these; use CopyFrom. That assignment is noexcept but copies, so a refused
-// block would end the process.
+// Never construct a message by a move from one of these, and move no repeated field from or to one. Such a move is
+// noexcept but copies, so a refused allocation would end the process.
 class MessageSpace {
  public:
   template <typename Message>

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <array>
 
+#include "base/message_fields.h"
 #include "query/compiler.h"
 #include "query/percolate/needed_terms.h"
 #include "segment/write_buffer.h"
@@ -72,7 +73,7 @@ PercolatedDocuments::PercolatedDocuments(const QueryContext& outer,
 PercolatedDocuments& PercolatedDocuments::of(const QueryContext& context, const v1::PercolateQuery& query) {
   if (query.documents().empty()) throw Error(ErrorCode::kIllegalState, "no document to percolate");
   v1::PercolateQuery key;
-  *key.mutable_documents() = query.documents();
+  merge_field(query.documents(), *key.mutable_documents());
   auto& known = context.percolated[key.SerializeAsString()];
   if (known == nullptr) known = std::make_shared<PercolatedDocuments>(context, query.documents());
   return *known;

@@ -3,6 +3,7 @@
 #include <algorithm>
 #include <set>
 
+#include "base/message_fields.h"
 #include "segment/write_buffer.h"
 
 namespace diagon {
@@ -55,7 +56,7 @@ std::shared_ptr<const Schema> derived_schema(const Schema& shard, const v1::Deri
   v1::IndexMapping mapping;
   mapping.set_disable_objects(true);
   mapping.set_dynamic(v1::DYNAMIC_FALSE);
-  (*mapping.mutable_settings()->mutable_similarities())["default"].set_type(v1::Similarity::BOOLEAN);
+  change_map([&] { (*mapping.mutable_settings()->mutable_similarities())["default"].set_type(v1::Similarity::BOOLEAN); });
   v1::FieldMapping& field = *mapping.add_properties();
   field.set_name(name);
   field.set_type(type == v1::OBJECT ? v1::KEYWORD : type == v1::FLOAT ? v1::DOUBLE : type);
