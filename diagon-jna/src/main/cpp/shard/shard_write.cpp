@@ -106,15 +106,16 @@ void admit_for_owner(const v1::WriteBatch& batch, Shard& shard, std::mutex& stat
 }
 
 // Whether a primary applies the next operation in the same call. Otherwise the host logs the results and calls again.
-bool may_go_on(size_t definition_bytes, std::chrono::steady_clock::time_point start) {
+bool may_go_on(const v1::WriteBatch& batch, size_t definition_bytes, std::chrono::steady_clock::time_point start) {
   constexpr size_t kMaxDefinitionBytes = 1 << 20;
-  constexpr std::chrono::seconds kMaxTime{1};  // the other writers of the shard wait
+  const std::chrono::milliseconds max_time{batch.max_millis()};
+  if (batch.max_millis() != 0 && std::chrono::steady_clock::now() - start >= max_time) return false;
   try {
     AllocationGuard::admit_growth();
   } catch (const std::bad_alloc&) {
     return false;
   }
-  return definition_bytes < kMaxDefinitionBytes && std::chrono::steady_clock::now() - start < kMaxTime;
+  return definition_bytes < kMaxDefinitionBytes;
 }
 
 }  // namespace
@@ -177,7 +178,7 @@ v1::WriteBatchResult Shard::write(v1::WriteBatch batch, QueryIndexer index_query
       may_refresh = false;  // the batch is in the buffer; the next one fails
     }
     definition_bytes += result.definition().size();
-    if (batch.origin() == v1::PRIMARY && !may_go_on(definition_bytes, start)) break;
+    if (batch.origin() == v1::PRIMARY && !may_go_on(batch, definition_bytes, start)) break;
   }
   if (results.has_mapping_update() && batch.origin() == v1::PRIMARY && !has_remote_segments_) {
     const auto exists = [&](const std::string& id) {

@@ -99,7 +99,8 @@ TEST_F(RefusedAllocationsTest, AMessageLeaksNothing) {
   for (unsigned seed = 0; seed < 500; ++seed) {
     *query.mutable_bool_()->add_should() = fuzz::RequestGenerator(seed).search().query();
     auto& similar = *query.mutable_bool_()->add_should()->mutable_more_like_this();
-    for (char field = 'a'; field < 'k'; ++field) (*similar.add_like_documents()->mutable_analyzers())[{field}] = "standard";
+    for (char field = 'a'; field < 'k'; ++field)
+      (*similar.add_like_documents()->mutable_analyzers())[{field}] = "standard";
   }
   const std::string bytes = query.SerializeAsString();
   const size_t before = mallinfo2().uordblks;

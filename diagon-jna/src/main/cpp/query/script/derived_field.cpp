@@ -56,7 +56,8 @@ std::shared_ptr<const Schema> derived_schema(const Schema& shard, const v1::Deri
   v1::IndexMapping mapping;
   mapping.set_disable_objects(true);
   mapping.set_dynamic(v1::DYNAMIC_FALSE);
-  change_map([&] { (*mapping.mutable_settings()->mutable_similarities())["default"].set_type(v1::Similarity::BOOLEAN); });
+  change_map(
+      [&] { (*mapping.mutable_settings()->mutable_similarities())["default"].set_type(v1::Similarity::BOOLEAN); });
   v1::FieldMapping& field = *mapping.add_properties();
   field.set_name(name);
   field.set_type(type == v1::OBJECT ? v1::KEYWORD : type == v1::FLOAT ? v1::DOUBLE : type);

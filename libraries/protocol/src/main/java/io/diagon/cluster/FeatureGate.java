@@ -24,6 +24,7 @@ public record FeatureGate(Map<String, Integer> levels) {
             Map.entry("diagon.v1.ViewFile.live_file", 1),
             Map.entry("diagon.v1.WriteBatch.gc_deletes_millis", 1),
             Map.entry("diagon.v1.WriteBatch.feature_level", 1),
+            Map.entry("diagon.v1.WriteBatch.max_millis", 1),
             // Only SQL and PPL send these, and both are part of 1.0.0. An older data node refuses all but the last.
             Map.entry("diagon.v1.Query.computed", 1),
             Map.entry("diagon.v1.Query.doc_range", 1),

@@ -393,6 +393,7 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
                 .setPrimaryTerm(shard.assignment().primaryTerm())
                 .setNowMillis(System.currentTimeMillis())
                 .setMaxFields(shard.settings().maxFields())
+                .setMaxMillis(DynamicMappingWriter.MAX_LOCK_MILLIS)
                 .setMaxDepth(shard.settings().maxDepth())
                 .setMaxNestedObjects(shard.settings().maxNestedObjects())
                 .setGcDeletesMillis(shard.settings().gcDeletesMillis())

@@ -14,9 +14,9 @@ import io.diagon.protocol.write.WriteBatchResult;
 import io.diagon.protocol.write.WriteOperation;
 import io.diagon.protocol.write.WriteOrigin;
 import io.diagon.protocol.write.WriteResult;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -31,7 +31,8 @@ public final class DynamicMappingWriter {
     /** The result of the first document of each new mapping has that whole mapping, for the log. */
     private static final int MAX_DEFINITION_BYTES = 4 << 20;
 
-    private static final Duration MAX_LOCK_TIME = Duration.ofSeconds(1);
+    /** After this time, a primary lets the other writers of its shard go first. */
+    public static final int MAX_LOCK_MILLIS = 1_000;
 
     private final BiFunction<ShardId, IndexMapping, IndexMapping> mappings;
 
@@ -160,7 +161,7 @@ public final class DynamicMappingWriter {
 
     /** Whether a primary may keep the write lock that it took at this time. The other writers of the shard wait. */
     public static boolean isInTime(long startNanos) {
-        return System.nanoTime() - startNanos < MAX_LOCK_TIME.toNanos();
+        return System.nanoTime() - startNanos < TimeUnit.MILLISECONDS.toNanos(MAX_LOCK_MILLIS);
     }
 
     /** @param refused whether to leave out the fields that the mapping lacks */
