@@ -2,10 +2,11 @@ package io.diagon.master.index;
 
 import static io.diagon.error.SearchException.invalid;
 
+import com.google.common.base.CharMatcher;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.FieldTypes;
-import io.diagon.memory.RequestScope;
+import io.diagon.protocol.mapping.CompletionContext;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
@@ -16,6 +17,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Validates a complete mapping: the number and depth of fields, their names, and the targets of aliases and
@@ -89,6 +91,9 @@ public final class MappingRules {
     /** Bounds the levels and the full names, also of deeper multi-fields. Precedes all code that builds such names. */
     static void checkExtent(IndexMapping mapping) {
         long characters = fullNames(mapping.getPropertiesList(), 0, 1)
+                + mapping.getDerivedMap().keySet().stream()
+                        .mapToLong(name -> checkedLength(name, 1))
+                        .sum()
                 + mapping.getDynamicTemplatesList().stream()
                         .mapToLong(template -> fullNames(List.of(template.getMapping()), 0, 1))
                         .sum();
@@ -100,15 +105,28 @@ public final class MappingRules {
     private static long fullNames(List<FieldMapping> siblings, long prefix, int level) {
         long characters = 0;
         for (FieldMapping field : siblings) {
-            if (level > MAX_LEVELS) {
-                throw invalid("Limit of mapping depth with multi-fields [" + MAX_LEVELS + "] has been exceeded");
-            }
-            long length = prefix + field.getName().length();
+            long length = prefix + checkedLength(field.getName(), level);
             characters += length * (1 + field.getRelationsCount())
+                    + references(field)
+                            .mapToLong(path -> checkedLength(path, 1))
+                            .sum()
                     + fullNames(field.getPropertiesList(), length + 1, level + 1)
                     + fullNames(field.getFieldsList(), length + 1, level + 1);
         }
         return characters;
+    }
+
+    private static Stream<String> references(FieldMapping field) {
+        return Stream.concat(
+                field.getCopyToList().stream(), field.getContextsList().stream().map(CompletionContext::getPath));
+    }
+
+    /** Each dot counts as a level, because the rules of users are matched against the path before it. */
+    private static int checkedLength(String name, int level) {
+        if (level + CharMatcher.is('.').countIn(name) > MAX_LEVELS) {
+            throw invalid("Limit of mapping depth with multi-fields and dots [" + MAX_LEVELS + "] has been exceeded");
+        }
+        return name.length();
     }
 
     private static SearchException namesTooLong() {
@@ -257,7 +275,6 @@ public final class MappingRules {
             throw invalid("Cannot copy to field [" + target + "] since it is mapped as an object");
         }
         for (int dot = target.indexOf('.'); dot >= 0; dot = target.indexOf('.', dot + 1)) {
-            RequestScope.current().spend(dot);
             FieldMapping above = fields.get(target.substring(0, dot));
             if (above != null && !FieldTypes.isObject(above.getType())) {
                 throw invalid("[copy_to] may not be used to copy to a multi-field: [" + target + "]");

@@ -85,8 +85,14 @@ class MappingRulesTest {
     @Test
     void limitsDeeperMultiFieldsToo() {
         check(multiFields(5, "a"));
-        refuses("Limit of mapping depth with multi-fields [60] has been exceeded", multiFields(96, "a"));
+        refuses("Limit of mapping depth with multi-fields and dots [60] has been exceeded", multiFields(96, "a"));
         refuses("Limit of total length of field names [2000000] has been exceeded", multiFields(9, "a".repeat(48_000)));
+    }
+
+    @Test
+    void limitsTheTargetsOfCopyTo() {
+        refuses("Limit of mapping depth with multi-fields and dots", copy("a", "b.".repeat(60) + "c"));
+        refuses("Limit of total length of field names", copy("a", "b".repeat(2_000_000)));
     }
 
     private static FieldMapping multiFields(int depth, String name) {

@@ -14,6 +14,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -145,7 +146,7 @@ final class VisibleFields {
     }
 
     private boolean isHidden(String name) {
-        return withParents(name).stream().anyMatch(hidden::contains);
+        return withParents(name).anyMatch(hidden::contains);
     }
 
     private boolean passes(String name) {
@@ -156,18 +157,16 @@ final class VisibleFields {
 
     /** The rules of a semantic field also cover its embeddings. */
     private static boolean covers(List<String> patterns, String name) {
-        return withParents(name).stream()
+        return withParents(name)
                 .flatMap(path -> path.endsWith(SemanticFields.SUFFIX)
                         ? Stream.of(path, path.substring(0, path.length() - SemanticFields.SUFFIX.length()))
                         : Stream.of(path))
                 .anyMatch(path -> Wildcards.matchesAny(patterns, path));
     }
 
-    private static List<String> withParents(String name) {
-        List<String> paths = new ArrayList<>();
-        for (int end = name.length(); end > 0; end = name.lastIndexOf('.', end - 1)) {
-            paths.add(name.substring(0, end));
-        }
-        return paths;
+    /** Is lazy, because all parents together take the square of the length. */
+    private static Stream<String> withParents(String name) {
+        return IntStream.iterate(name.length(), end -> end > 0, end -> name.lastIndexOf('.', end - 1))
+                .mapToObj(end -> name.substring(0, end));
     }
 }
