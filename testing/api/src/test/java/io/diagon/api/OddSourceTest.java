@@ -130,6 +130,18 @@ class OddSourceTest extends SharedClusterTest {
     }
 
     @Test
+    void bucketsOfVariableWidthJoinOverAnInfiniteDistance() {
+        rest.put("/far", """
+            {"settings": {"number_of_shards": 1}, "mappings": {"properties": {"n": {"type": "double"}}}}""");
+        rest.put("/far/_doc/1", "{\"n\": -1.7e308}");
+        rest.put("/far/_doc/2?refresh", "{\"n\": 1.7e308}");
+
+        String search = """
+            {"aggs": {"w": {"variable_width_histogram": {"field": "n", "buckets": 1}}}}""";
+        assertThat(rest.search("far", search).at("/aggregations/w/buckets")).hasSize(1);
+    }
+
+    @Test
     void aSortByAnUnmappedNameReadsNoColumnOfAnotherType() {
         rest.put("/counted/_doc/1?refresh", "{\"_doc_count\": 1000000}");
 

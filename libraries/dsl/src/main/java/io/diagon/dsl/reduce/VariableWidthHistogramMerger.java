@@ -100,12 +100,13 @@ final class VariableWidthHistogramMerger {
             buckets.get(i).previous = i == 0 ? null : buckets.get(i - 1);
             buckets.get(i).next = i + 1 == buckets.size() ? null : buckets.get(i + 1);
         }
-        TreeSet<Bucket> byDistance =
-                new TreeSet<>(Comparator.comparingDouble(Bucket::distanceToNext).thenComparing(Bucket::compareKey));
+        TreeSet<Bucket> byDistance = new TreeSet<>(Comparator.comparing((Bucket bucket) -> bucket.next == null)
+                .thenComparingDouble(Bucket::distanceToNext)
+                .thenComparing(Bucket::compareKey));
         byDistance.addAll(buckets);
         while (byDistance.size() > wanted) {
             Bucket closest = byDistance.removeFirst();
-            Bucket joined = requireNonNull(closest.next); // the distance to no bucket is infinite
+            Bucket joined = requireNonNull(closest.next);
             byDistance.remove(joined);
             Bucket previous = closest.previous;
             if (previous != null) {
