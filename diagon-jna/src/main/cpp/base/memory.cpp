@@ -57,7 +57,7 @@ MemoryOwner& MemoryOwner::of(int64_t group, std::string_view index) {
   const std::lock_guard lock(owners_mutex);
   auto& [held, indices] = owning_groups[group];
   MemoryOwner& owner = indices[std::hash<std::string_view>()(index) % indices.size()];
-  if (owner.of_group_ == nullptr) owner.of_group_ = &held;
+  if (owner.of_group_ == nullptr) owner.of_group_ = &held, owner.group_ = group;
   return owner;
 }
 
@@ -85,6 +85,11 @@ void MemoryOwner::admit(Resource resource, uint64_t wanted, uint64_t factor_of_i
     if (&group.held != of_group_) others += std::min(group.held[resource].load(), limit / 5 * 4);
   }
   if (others + needed > limit) throw std::bad_alloc();
+}
+
+void MemoryOwner::admit_definition() const {
+  const uint64_t limit = native_memory::limit();
+  if (group_ != 0 && limit != 0 && (*of_group_)[kBytes] > limit) throw std::bad_alloc();
 }
 
 void MemoryOwner::add(Resource resource, uint64_t amount) noexcept {

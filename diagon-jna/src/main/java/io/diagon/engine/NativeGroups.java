@@ -23,9 +23,9 @@ public final class NativeGroups {
         return DiagonLibrary.diagon_group_bytes(keyOf(group));
     }
 
-    /** The name of a {@link Sender#group} in the engine. */
+    /** The name of a {@link Sender#group} in the engine; 0 without one. */
     public static long keyOf(String group) {
-        return Hashing.sha256().hashUnencodedChars(group).asLong();
+        return group.isEmpty() ? 0 : Hashing.sha256().hashUnencodedChars(group).asLong();
     }
 
     static void register() {

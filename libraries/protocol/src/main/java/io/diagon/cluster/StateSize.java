@@ -4,6 +4,7 @@ import com.google.common.base.Splitter;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.cache.CacheLoader;
 import com.google.common.cache.LoadingCache;
+import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Message;
 import io.diagon.memory.FairShare;
 import io.diagon.memory.Ledger;
@@ -62,15 +63,16 @@ public record StateSize(long bytes, long openCopies, long shardBytes, long codeB
                 : HEAP.getUnchecked(part);
     }
 
-    /** The characters of the full names of fields. Catalogs, statistics and engines build these names. */
+    /** The UTF-8 bytes of the full names of fields and relations. Catalogs, statistics and engines build them. */
     private static long fullNames(List<FieldMapping> siblings, long prefix) {
-        long characters = 0;
+        long bytes = 0;
         for (FieldMapping field : siblings) {
-            long length = prefix + field.getName().length() + 1;
-            characters +=
-                    length + fullNames(field.getPropertiesList(), length) + fullNames(field.getFieldsList(), length);
+            long length = prefix + CodedOutputStream.computeStringSizeNoTag(field.getName());
+            bytes += length * (1 + field.getRelationsCount())
+                    + fullNames(field.getPropertiesList(), length)
+                    + fullNames(field.getFieldsList(), length);
         }
-        return characters;
+        return bytes;
     }
 
     private static long estimate(Message part) {

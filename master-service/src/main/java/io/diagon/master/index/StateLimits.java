@@ -43,8 +43,11 @@ public final class StateLimits {
     /** Each data node has at least this much for shards without documents. */
     private static final long MIN_SHARD_BYTES = 256 << 20;
 
-    /** New fields may exceed that memory so many times. Otherwise documents would fail while a node is away. */
-    private static final int FIELD_HEADROOM = 4;
+    /**
+     * New fields may exceed that memory so many times. Otherwise documents would fail while a node is away. With more,
+     * the mappings of one owner could take all memory of the engines, which cannot refuse them.
+     */
+    private static final int FIELD_HEADROOM = 2;
 
     /** One record has them all. */
     private static final int MAX_REPOSITORIES = 1000;

@@ -42,8 +42,19 @@ class ShardMemoryTest {
     }
 
     @Test
+    void eachRelationOfAJoinCountsWithTheNameOfItsField() {
+        IndexMetadata.Builder index = IndexMetadata.newBuilder().setNumberOfShards(100);
+        var join = index.getMappingBuilder().addPropertiesBuilder().setName("€".repeat(8000));
+        check(index);
+        for (int i = 0; i < 200; i++) {
+            join.addRelationsBuilder().setParent("p" + i);
+        }
+        assertThatThrownBy(() -> check(index)).hasMessageContaining("shards and their mappings");
+    }
+
+    @Test
     void anIndexGetsNewFieldsAboveTheLimit() {
-        IndexMetadata.Builder index = IndexMetadata.newBuilder().setUuid("u").setNumberOfShards(400);
+        IndexMetadata.Builder index = IndexMetadata.newBuilder().setUuid("u").setNumberOfShards(300);
         ClusterStateMessage.Builder cluster =
                 ClusterStateMessage.newBuilder().setFeatureLevel(2).addIndices(index);
         for (int i = 0; i < 1000; i++) {

@@ -27,6 +27,7 @@ final class EngineDefinition {
 
     private volatile IndexMetadata wanted;
     private volatile Runnable beforeChange = () -> {};
+    private volatile boolean isFailing;
     private AnalysisSettings appliedAnalysis;
     /** The mapping for the engine is not kept: its parsed settings can be much larger than those of the state. */
     private IndexMetadata applied;
@@ -77,8 +78,12 @@ final class EngineDefinition {
             } finally {
                 applyAndRelease(open, wanted);
             }
+            isFailing = false;
         } catch (SearchException failure) {
-            LOG.warn("a shard can not apply its mapping yet [{}]", wanted.getName(), failure);
+            if (!isFailing) {
+                LOG.warn("a shard can not apply its mapping yet [{}]", wanted.getName(), failure);
+            }
+            isFailing = true;
         }
     }
 
