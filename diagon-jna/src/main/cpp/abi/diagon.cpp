@@ -293,6 +293,7 @@ int32_t diagon_shard_open(const uint8_t* path, int64_t path_length, const uint8_
   return guarded([&] {
     const auto decoded = decode<ShardConfig>(config, config_length);
     MemoryOwner::current = &MemoryOwner::of(decoded.owner(), decoded.index_name());
+    MemoryOwner::current->admit_definition();
     decoded.committed() ? AllocationGuard::admit_call() : AllocationGuard::admit_growth();
     auto shard = [&] {
       const AllocationGuard guard(decoded.committed() ? AllocationGuard::Work::kEssential
@@ -439,6 +440,7 @@ int32_t diagon_shard_apply_mapping(diagon_shard shard, const uint8_t* mapping, i
     const auto decoded = decode<IndexMapping>(mapping, mapping_length);
     const bool is_newer = decoded.version() > target->schema()->mapping().version();
     is_newer ? AllocationGuard::admit_growth() : AllocationGuard::admit_call();
+    if (is_newer) MemoryOwner::current->admit_definition();
     target->apply_mapping(decoded);
   });
 }
@@ -446,7 +448,9 @@ int32_t diagon_shard_apply_mapping(diagon_shard shard, const uint8_t* mapping, i
 int32_t diagon_shard_apply_analysis(diagon_shard shard, const uint8_t* analysis, int64_t analysis_length) noexcept {
   return guarded([&] {
     AllocationGuard::admit_growth();
-    shards().get(shard)->apply_analysis(decode<AnalysisSettings>(analysis, analysis_length));
+    const auto target = shards().get(shard);
+    MemoryOwner::current->admit_definition();
+    target->apply_analysis(decode<AnalysisSettings>(analysis, analysis_length));
   });
 }
 
@@ -480,15 +484,16 @@ int32_t diagon_shard_write(diagon_shard shard, const uint8_t* batch, int64_t bat
 }
 
 int32_t diagon_shard_get(diagon_shard shard, const uint8_t* request, int64_t request_length,
-                         diagon_buffer* out) noexcept {
-  return guarded_read([&] {
+                         const volatile int32_t* cancelled, diagon_buffer* out) noexcept {
+  auto read = [&] {
     const auto open = shards().get(shard);
     diagon::EventLoop::leave_if_large(static_cast<size_t>(request_length));
     const auto get = decode<GetRequest>(request, request_length);
     auto response = get.restriction().empty() ? open->get(get) : diagon::get_restricted(*open, get);
     diagon::add_stored_fields(*open, get, response);
     write_response(response, out);
-  });
+  };
+  return guarded_read(read, cancelled);
 }
 
 int32_t diagon_shard_refresh(diagon_shard shard, int32_t* changed) noexcept {
@@ -564,16 +569,19 @@ int32_t diagon_shard_force_merge(diagon_shard shard, int32_t max_num_segments, i
 }
 
 int32_t diagon_shard_analyze(diagon_shard shard, const uint8_t* request, int64_t request_length,
-                             diagon_buffer* out) noexcept {
-  return guarded_read([&] {
+                             const volatile int32_t* cancelled, diagon_buffer* out) noexcept {
+  auto analyze = [&] {
     write_response(
         diagon::analyze(decode<AnalyzeRequest>(request, request_length), shards().get(shard)->schema().get()), out);
-  });
+  };
+  return guarded_read(analyze, cancelled);
 }
 
-int32_t diagon_analyze(const uint8_t* request, int64_t request_length, diagon_buffer* out) noexcept {
+int32_t diagon_analyze(const uint8_t* request, int64_t request_length, const volatile int32_t* cancelled,
+                       diagon_buffer* out) noexcept {
   return guarded_read(
-      [&] { write_response(diagon::analyze(decode<AnalyzeRequest>(request, request_length), nullptr), out); });
+      [&] { write_response(diagon::analyze(decode<AnalyzeRequest>(request, request_length), nullptr), out); },
+      cancelled);
 }
 
 int32_t diagon_shard_stats(diagon_shard shard, diagon_buffer* out) noexcept {

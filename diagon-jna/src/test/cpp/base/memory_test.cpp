@@ -128,6 +128,27 @@ TEST_F(MemoryTest, AnOwnerWithoutMergesLeavesMapsToOthers) {
   native_memory::set_max_maps(max_maps);
 }
 
+TEST_F(MemoryTest, AnOwnerAboveTheWholeLimitGetsNoFurtherDefinition) {
+  std::list<TemporaryDirectory> directories;
+  std::vector<diagon_shard> shards;
+  v1::ShardConfig config;
+  auto open = [&](int64_t owner) {
+    config.set_owner(owner);
+    const std::string path = directories.emplace_back().path(), encoded = config.SerializeAsString();
+    return diagon_shard_open(bytes(path), length(path), bytes(encoded), length(encoded), &shards.emplace_back());
+  };
+  constexpr auto kRefused = static_cast<int32_t>(ErrorCode::kCircuitBreaking);
+  native_memory::set_limit(1);
+  EXPECT_EQ(open(1), DIAGON_OK);
+  EXPECT_EQ(open(1), kRefused);
+  for (int64_t other : {2, 0, 0}) EXPECT_EQ(open(other), DIAGON_OK);
+  config.mutable_mapping()->set_version(2);
+  const std::string mapping = config.mapping().SerializeAsString();
+  EXPECT_EQ(diagon_shard_apply_mapping(shards[0], bytes(mapping), length(mapping)), kRefused);
+  EXPECT_EQ(diagon_shard_apply_mapping(shards.back(), bytes(mapping), length(mapping)), DIAGON_OK);
+  for (diagon_shard shard : shards) diagon_shard_close(shard);
+}
+
 #ifndef DIAGON_SANITIZED
 
 TEST_F(MemoryTest, OnlyLargeGuardedWorkFailsAboveTheLimitOfTheProcess) {
@@ -327,13 +348,16 @@ TEST_F(MemoryTest, AFullProcessRefusesSmallWritesBeforeSmallReads) {
     diagon_buffer_free(&out);
     return code;
   };
+  auto get = [](diagon_shard open, const uint8_t* request, int64_t size, diagon_buffer* out) {
+    return diagon_shard_get(open, request, size, nullptr, out);
+  };
   const std::string write = batch_of("{}").SerializeAsString(), kept(200 << 20, 'x');
   constexpr auto kRefused = static_cast<int32_t>(ErrorCode::kCircuitBreaking);
   AllocationGuard::set_process_limit(resident_bytes() - (5 << 20));
   EXPECT_EQ(call(diagon_shard_write, write), kRefused);
-  EXPECT_EQ(call(diagon_shard_get, ""), DIAGON_OK);
+  EXPECT_EQ(call(get, ""), DIAGON_OK);
   AllocationGuard::set_process_limit(resident_bytes() / 2);
-  EXPECT_EQ(call(diagon_shard_get, ""), kRefused);
+  EXPECT_EQ(call(get, ""), kRefused);
   AllocationGuard::set_process_limit(resident_bytes() * 2);
   EXPECT_EQ(call(diagon_shard_write, write), DIAGON_OK);
   EXPECT_EQ(diagon_shard_close(shard), DIAGON_OK);

@@ -17,7 +17,7 @@
 #define DIAGON_API __attribute__((visibility("default")))
 #define DIAGON_OK 0
 /* Changes whenever the signature or the meaning of a function changes. */
-#define DIAGON_ABI_VERSION 22
+#define DIAGON_ABI_VERSION 23
 
 #ifdef __cplusplus
 extern "C" {
@@ -73,9 +73,9 @@ DIAGON_API int32_t diagon_prepared_close(diagon_prepared prepared) DIAGON_NOEXCE
 /* WriteBatch -> WriteBatchResult */
 DIAGON_API int32_t diagon_shard_write(diagon_shard shard, const uint8_t* batch, int64_t batch_length,
                                       diagon_buffer* out) DIAGON_NOEXCEPT;
-/* GetRequest -> GetResponse */
+/* GetRequest -> GetResponse. For cancelled, see diagon_search. */
 DIAGON_API int32_t diagon_shard_get(diagon_shard shard, const uint8_t* request, int64_t request_length,
-                                    diagon_buffer* out) DIAGON_NOEXCEPT;
+                                    const volatile int32_t* cancelled, diagon_buffer* out) DIAGON_NOEXCEPT;
 /* Makes all writes searchable. Sets *changed to 1 if there is anything new to search, otherwise to 0. */
 DIAGON_API int32_t diagon_shard_refresh(diagon_shard shard, int32_t* changed) DIAGON_NOEXCEPT;
 /* Opens the current view of the shard; see ShardView. */
@@ -109,9 +109,10 @@ DIAGON_API int32_t diagon_shard_force_merge(diagon_shard shard, int32_t max_num_
                                             diagon_merge_listener listener) DIAGON_NOEXCEPT;
 /* AnalyzeRequest -> AnalyzeResponse */
 DIAGON_API int32_t diagon_shard_analyze(diagon_shard shard, const uint8_t* request, int64_t request_length,
-                                        diagon_buffer* out) DIAGON_NOEXCEPT;
+                                        const volatile int32_t* cancelled, diagon_buffer* out) DIAGON_NOEXCEPT;
 /* The same without a shard: only the built-in analyzers and those of the request are available. */
-DIAGON_API int32_t diagon_analyze(const uint8_t* request, int64_t request_length, diagon_buffer* out) DIAGON_NOEXCEPT;
+DIAGON_API int32_t diagon_analyze(const uint8_t* request, int64_t request_length, const volatile int32_t* cancelled,
+                                  diagon_buffer* out) DIAGON_NOEXCEPT;
 /* -> EngineStats */
 DIAGON_API int32_t diagon_shard_stats(diagon_shard shard, diagon_buffer* out) DIAGON_NOEXCEPT;
 /* Frees the cached matches of filters. */

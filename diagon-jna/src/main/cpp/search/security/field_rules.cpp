@@ -42,20 +42,6 @@ class FieldRules::SourceWriter {
   SourceWriter(const FieldRules& rules, const SourceParser& source, std::string& out)
       : rules_(rules), source_(source), out_(out) {}
 
-  bool write(simdjson::dom::element value, const std::string& path) {
-    const DepthGuard guard("the document");
-    const bool visible = rules_.is_in_source(path);
-    if (value.is_object())
-      return write_object(value.get_object().value_unsafe(), path + ".") || visible || rules_.mapped_.contains(path);
-    if (value.is_array()) return write_array(value.get_array().value_unsafe(), path) || visible;
-    if (!visible) return false;
-    if (value.is_null() || !rules_.is_masked(path))
-      out_ += value.is_number() ? source_.text(value) : simdjson::minify(value);
-    else
-      out_ += '"' + rules_.mask(source_.text(value)) + '"';
-    return true;
-  }
-
   bool write_object(simdjson::dom::object members, const std::string& prefix) {
     out_ += '{';
     bool any = false;
@@ -64,7 +50,8 @@ class FieldRules::SourceWriter {
       if (any) out_ += ',';
       append_member_name(name, out_);
       // The document parser ignores dots at the end of a name.
-      if (write(value, prefix + std::string(name.substr(0, name.find_last_not_of('.') + 1))))
+      const std::string path = prefix + std::string(name.substr(0, name.find_last_not_of('.') + 1));
+      if (write(value, {path, rules_.is_in_source(path), rules_.is_masked(path)}))
         any = true;
       else
         out_.resize(before);
@@ -74,13 +61,34 @@ class FieldRules::SourceWriter {
   }
 
  private:
-  bool write_array(simdjson::dom::array items, const std::string& path) {
+  // The values of an array share it.
+  struct Member {
+    const std::string& path;
+    bool is_visible, is_masked;
+  };
+
+  bool write(simdjson::dom::element value, const Member& member) {
+    const DepthGuard guard("the document");
+    if (value.is_object()) {
+      return write_object(value.get_object().value_unsafe(), member.path + ".") || member.is_visible ||
+             rules_.mapped_.contains(member.path);
+    }
+    if (value.is_array()) return write_array(value.get_array().value_unsafe(), member) || member.is_visible;
+    if (!member.is_visible) return false;
+    if (value.is_null() || !member.is_masked)
+      out_ += value.is_number() ? source_.text(value) : simdjson::minify(value);
+    else
+      out_ += '"' + rules_.mask(source_.text(value)) + '"';
+    return true;
+  }
+
+  bool write_array(simdjson::dom::array items, const Member& member) {
     out_ += '[';
     bool any = false;
     for (simdjson::dom::element item : items) {
       const size_t before = out_.size();
       if (any) out_ += ',';
-      if (write(item, path))
+      if (write(item, member))
         any = true;
       else
         out_.resize(before);

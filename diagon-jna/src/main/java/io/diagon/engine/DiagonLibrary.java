@@ -9,7 +9,7 @@ import com.sun.jna.NativeLibrary;
  */
 final class DiagonLibrary {
     /** {@code DIAGON_ABI_VERSION} of the header that this class was written for. */
-    private static final int ABI_VERSION = 22;
+    private static final int ABI_VERSION = 23;
 
     static {
         Native.register(DiagonLibrary.class, NativeLibrary.getInstance("diagon"));
@@ -86,7 +86,7 @@ final class DiagonLibrary {
 
     static native int diagon_shard_write(long shard, long batch, long batchLength, long outBuffer);
 
-    static native int diagon_shard_get(long shard, long request, long requestLength, long outBuffer);
+    static native int diagon_shard_get(long shard, long request, long requestLength, long cancelled, long outBuffer);
 
     static native int diagon_shard_refresh(long shard, long outChanged);
 
@@ -114,9 +114,10 @@ final class DiagonLibrary {
 
     static native int diagon_shard_force_merge(long shard, int maxNumSegments, int onlyExpungeDeletes, long listener);
 
-    static native int diagon_shard_analyze(long shard, long request, long requestLength, long outBuffer);
+    static native int diagon_shard_analyze(
+            long shard, long request, long requestLength, long cancelled, long outBuffer);
 
-    static native int diagon_analyze(long request, long requestLength, long outBuffer);
+    static native int diagon_analyze(long request, long requestLength, long cancelled, long outBuffer);
 
     static native int diagon_shard_stats(long shard, long outBuffer);
 

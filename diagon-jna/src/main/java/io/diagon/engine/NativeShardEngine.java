@@ -90,7 +90,11 @@ public final class NativeShardEngine implements ShardEngine {
 
     /** Analyzes with the built-in analyzers and those that the request defines. */
     public static AnalyzeResponse analyzeWithoutShard(AnalyzeRequest request) {
-        return NativeCall.exchange(request, DiagonLibrary::diagon_analyze, AnalyzeResponse.parser());
+        return NativeCall.exchange(
+                request,
+                (address, length, out) ->
+                        DiagonLibrary.diagon_analyze(address, length, Cancellation.currentAddress(), out),
+                AnalyzeResponse.parser());
     }
 
     /** Returns the native memory that all shards and requests of this process use for the category, in bytes. */
@@ -166,8 +170,8 @@ public final class NativeShardEngine implements ShardEngine {
     public GetResponse get(GetRequest request) {
         return NativeCall.exchange(
                 request,
-                (address, length, out) ->
-                        NativeTexts.readingPages(() -> DiagonLibrary.diagon_shard_get(shard, address, length, out)),
+                (address, length, out) -> NativeTexts.readingPages(() ->
+                        DiagonLibrary.diagon_shard_get(shard, address, length, Cancellation.currentAddress(), out)),
                 GetResponse.parser());
     }
 
@@ -256,7 +260,8 @@ public final class NativeShardEngine implements ShardEngine {
     public AnalyzeResponse analyze(AnalyzeRequest request) {
         return NativeCall.exchange(
                 request,
-                (address, length, out) -> DiagonLibrary.diagon_shard_analyze(shard, address, length, out),
+                (address, length, out) ->
+                        DiagonLibrary.diagon_shard_analyze(shard, address, length, Cancellation.currentAddress(), out),
                 AnalyzeResponse.parser());
     }
 

@@ -2,7 +2,6 @@ package io.diagon.datanode.api.rpc;
 
 import com.google.protobuf.Message;
 import io.diagon.datanode.base.admission.ResponseMemory;
-import io.diagon.engine.Cancellation;
 import io.diagon.error.GrpcFailures;
 import io.diagon.memory.CurrentUser;
 import io.diagon.memory.MessageHeap;
@@ -61,7 +60,8 @@ final class Calls {
             String user,
             Function<ResponseMemory, CompletableFuture<T>> work) {
         Context call = Context.current();
-        ResponseMemory memory = new ResponseMemory(breaker.open(user), call::isCancelled);
+        ResponseMemory memory = new ResponseMemory(breaker.open(user));
+        call.addListener(_ -> memory.cancellation().cancel(), Runnable::run);
         try {
             if (request.getSerializedSize() >= MIN_CHARGED_BYTES) {
                 // The engine passes scripts and texts of the request back to Java, as bytes and as strings.
@@ -115,13 +115,6 @@ final class Calls {
                         return response.build();
                     });
         });
-    }
-
-    /** Is set when the caller of the current call goes away. */
-    static Cancellation cancellation() {
-        Cancellation cancellation = new Cancellation();
-        Context.current().addListener(context -> cancellation.cancel(), Runnable::run);
-        return cancellation;
     }
 
     /** Does the work for all items in parallel. The results are in the order of the items. */

@@ -7,7 +7,6 @@ import io.diagon.datanode.api.search.OpenReaders;
 import io.diagon.datanode.api.search.QueryPhase;
 import io.diagon.datanode.storage.shard.IndexShard;
 import io.diagon.datanode.storage.shard.ShardRegistry;
-import io.diagon.engine.Cancellation;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
 import io.diagon.memory.Ledger;
@@ -64,16 +63,17 @@ public final class ShardSearchGrpcService extends ShardSearchServiceGrpc.ShardSe
     @Override
     public void query(NodeQueryRequest request, StreamObserver<NodeResponse> observer) {
         long arrival = System.nanoTime();
-        Cancellation cancellation = Calls.cancellation();
         Calls.answerLater(
                 observer,
                 breaker,
                 request,
                 request.getUser(),
-                memory -> query.query(request, arrival, cancellation, memory).thenApply(response -> {
-                    ledger.countSearch(request.getUser(), cancellation.cancelled());
-                    return response;
-                }));
+                memory -> query.query(request, arrival, memory.cancellation(), memory)
+                        .thenApply(response -> {
+                            ledger.countSearch(
+                                    request.getUser(), memory.cancellation().cancelled());
+                            return response;
+                        }));
     }
 
     @Override
@@ -83,7 +83,7 @@ public final class ShardSearchGrpcService extends ShardSearchServiceGrpc.ShardSe
                 breaker,
                 request,
                 request.getUser(),
-                memory -> fetch.fetch(request, Calls.cancellation(), memory));
+                memory -> fetch.fetch(request, memory.cancellation(), memory));
     }
 
     @Override
@@ -93,7 +93,7 @@ public final class ShardSearchGrpcService extends ShardSearchServiceGrpc.ShardSe
                 breaker,
                 request,
                 request.getUser(),
-                memory -> fetch.statistics(request, Calls.cancellation(), memory));
+                memory -> fetch.statistics(request, memory.cancellation(), memory));
     }
 
     @Override

@@ -1,11 +1,11 @@
 package io.diagon.datanode.base.admission;
 
 import io.diagon.engine.AnswerMemory;
+import io.diagon.engine.Cancellation;
 import io.diagon.error.GrpcFailures;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.common.Failure;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.ToLongFunction;
 
@@ -19,12 +19,15 @@ public final class ResponseMemory implements AutoCloseable {
 
     private final RequestMemory memory;
     private final AtomicLong documents = new AtomicLong();
-    private final BooleanSupplier isAbandoned;
+    private final Cancellation cancellation = new Cancellation();
 
-    /** @param isAbandoned whether the sender has stopped waiting for the response */
-    public ResponseMemory(RequestMemory memory, BooleanSupplier isAbandoned) {
-        this.isAbandoned = isAbandoned;
+    public ResponseMemory(RequestMemory memory) {
         this.memory = memory;
+    }
+
+    /** Is set when the sender stops waiting for the response. */
+    public Cancellation cancellation() {
+        return cancellation;
     }
 
     /** Fails with CIRCUIT_BREAKING if all responses together take too much memory. */
@@ -49,9 +52,9 @@ public final class ResponseMemory implements AutoCloseable {
         return answer;
     }
 
-    /** Makes one call of an engine, and pays for its answer. */
+    /** Makes one call of an engine, and pays for its answer. The call stops when the sender goes. */
     public <T> T read(String label, ToLongFunction<T> size, Supplier<T> call) {
-        return AnswerMemory.charge(bytes -> memory.add(bytes, label), size, call);
+        return AnswerMemory.charge(bytes -> memory.add(bytes, label), size, () -> cancellation.within(call));
     }
 
     /** The heap that is charged to this response so far. */
@@ -64,7 +67,7 @@ public final class ResponseMemory implements AutoCloseable {
      * takes no more documents either.
      */
     public boolean portionIsFull() {
-        return documents.get() >= PORTION_BYTES || isAbandoned.getAsBoolean();
+        return documents.get() >= PORTION_BYTES || cancellation.cancelled();
     }
 
     @Override

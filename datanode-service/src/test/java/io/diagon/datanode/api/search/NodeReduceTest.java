@@ -68,7 +68,7 @@ class NodeReduceTest {
 
     private NodeResponse reduce(long limitBytes, boolean isLate) {
         try (WorkerPool pool = new WorkerPool("search", 1, 1)) {
-            ResponseMemory memory = new ResponseMemory(new RequestBreaker(() -> limitBytes).open(), () -> false);
+            ResponseMemory memory = new ResponseMemory(new RequestBreaker(() -> limitBytes).open());
             return new NodeReduce(request.build(), memory, () -> isLate)
                     .start(shards.build(), pool)
                     .join();

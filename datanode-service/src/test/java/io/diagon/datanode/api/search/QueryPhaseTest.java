@@ -331,7 +331,7 @@ class QueryPhaseTest {
     }
 
     private static ResponseMemory memory() {
-        return new ResponseMemory(new RequestBreaker(() -> Long.MAX_VALUE).open(), () -> false);
+        return new ResponseMemory(new RequestBreaker(() -> Long.MAX_VALUE).open());
     }
 
     private ShardResult query(NodeQueryRequest.Builder request) {
