@@ -8,6 +8,7 @@ import io.diagon.protocol.cluster.IndexMetadata;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * An index that an expression selects.
@@ -30,8 +31,11 @@ public record ResolvedIndex(IndexMetadata index, Set<String> names) {
         if (names.contains(index.getName())) {
             return List.of();
         }
-        List<ByteString> filters =
-                names.stream().map(name -> alias(name).getFilter()).distinct().toList();
+        Set<ByteString> seen = new TreeSet<>(ByteString.unsignedLexicographicalComparator()); // hashes may collide
+        List<ByteString> filters = names.stream()
+                .map(name -> alias(name).getFilter())
+                .filter(seen::add)
+                .toList();
         filters.forEach(filter -> RequestScope.current().spend(Json.repeatedBytes(filter)));
         return filters.contains(ByteString.EMPTY) ? List.of() : filters;
     }

@@ -117,15 +117,27 @@ public final class BulkExecutor {
         return ingest.execute(authorized(items, options), options);
     }
 
+    /** Is comparable, so a hash table stays fast if a sender chooses names with the same hash. */
+    private record Key(String name, boolean requireAlias, WriteOperation.Type type) implements Comparable<Key> {
+        Key(BulkItem item) {
+            this(item.index(), item.requireAlias(), item.operation().getType());
+        }
+
+        @Override
+        public int compareTo(Key other) {
+            return name.compareTo(other.name);
+        }
+    }
+
     /** Rejects the items for forbidden names, before the pipelines of these indices run. */
     private List<BulkItem> authorized(List<BulkItem> items, BulkOptions options) {
         ClusterState state = watcher.current();
         List<BulkItem> checked = new ArrayList<>(items.size());
-        Set<List<Object>> permitted = new HashSet<>(); // a data stream may have many indices to look at
+        Set<Key> permitted = new HashSet<>(); // a data stream may have many indices to look at
         for (BulkItem given : items) {
             BulkItem item = given.to(options.access().inTenant(given.index()));
             try {
-                List<Object> key = List.of(item.index(), item.operation().getType());
+                Key key = new Key(item);
                 if (item.rejection() == null && !permitted.contains(key)) {
                     options.accessOf(item).checkWriteTarget(state, item.index());
                     permitted.add(key);
@@ -335,7 +347,6 @@ public final class BulkExecutor {
     /** @param memory pays for the parsed queries of percolator fields */
     private List<RoutedItem> route(
             List<BulkItem> items, BulkItemResponse[] responses, BulkOptions options, MemoryAccount memory) {
-        record Key(String name, boolean requireAlias, WriteOperation.Type type) {}
         Map<Key, Object> targets = new HashMap<>();
         Map<String, Optional<PercolatorQueries>> queries = new HashMap<>(); // by index uuid
         List<RoutedItem> routed = new ArrayList<>(items.size());
@@ -345,9 +356,7 @@ public final class BulkExecutor {
                 if (item.rejection() != null) {
                     throw item.rejection();
                 }
-                Key key = new Key(
-                        item.index(), item.requireAlias(), item.operation().getType());
-                Object target = targets.computeIfAbsent(key, name -> resolve(item, options));
+                Object target = targets.computeIfAbsent(new Key(item), name -> resolve(item, options));
                 if (target instanceof SearchException failure) {
                     throw failure;
                 }

@@ -4,6 +4,7 @@ import io.diagon.coordinator.core.search.model.SearchHits;
 import io.diagon.coordinator.core.search.model.SearchHits.SearchHit;
 import io.diagon.coordinator.core.search.model.SearchRequest;
 import io.diagon.coordinator.core.search.model.SearchResponse;
+import io.diagon.dsl.SortKeyComparator;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.protocol.search.ShardSearchRequest;
 import io.diagon.protocol.search.SortField;
@@ -14,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
@@ -110,7 +112,11 @@ final class SmallGroups {
 
     private static Map<SortValue, List<SearchHit>> byGroup(List<SearchHit> hits) {
         return hits.stream()
-                .collect(Collectors.groupingBy(hit ->
-                        Objects.requireNonNull(hit.sortKey()).getValuesList().getLast()));
+                .collect(Collectors.groupingBy(
+                        hit -> Objects.requireNonNull(hit.sortKey())
+                                .getValuesList()
+                                .getLast(),
+                        () -> new TreeMap<>(SortKeyComparator::compareExactly),
+                        Collectors.toList()));
     }
 }

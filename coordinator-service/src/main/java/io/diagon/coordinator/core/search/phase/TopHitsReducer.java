@@ -14,10 +14,10 @@ import io.diagon.protocol.search.SortValue;
 import io.diagon.protocol.search.TopHits;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -97,7 +97,7 @@ public final class TopHitsReducer {
             skipped += cursor.top.getSkipped();
         }
         boolean collapses = !plan.body().getShard().getCollapseField().isEmpty();
-        Set<SortValue> groups = new HashSet<>();
+        Set<SortValue> groups = new TreeSet<>(SortKeyComparator::compareExactly);
         if (!collapses) {
             skip(cursors, from - skipped, order);
         }
