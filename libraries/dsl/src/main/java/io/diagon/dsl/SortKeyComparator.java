@@ -55,6 +55,16 @@ public final class SortKeyComparator implements Comparator<SortKey> {
         return a.hasNullValue() == first ? -1 : 1;
     }
 
+    /**
+     * An order in which only equal messages tie, for sets and maps. A writer could give all values of a hash table the
+     * same hash.
+     */
+    public static int compareExactly(SortValue a, SortValue b) {
+        return a.getKindCase() == b.getKindCase()
+                ? compareAscending(a, b)
+                : a.getKindCase().compareTo(b.getKindCase());
+    }
+
     /** Compares two values in ascending order. */
     public static int compareAscending(SortValue a, SortValue b) {
         if (a.getKindCase() != b.getKindCase()) {

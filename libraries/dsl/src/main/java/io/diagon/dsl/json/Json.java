@@ -71,15 +71,26 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
 
     /**
      * What the parsers may make of a text: they may repeat one part of it for each of its objects and strings, and no
-     * single parser has to know that. A vector has few of those.
+     * single parser has to know that. They may also repeat its strings for each number. A vector has few strings.
      */
     public static long repeatedBytes(ByteString json) {
         long halves = 0;
+        long commas = 0;
+        long quoted = 0;
+        boolean isQuoted = false;
+        boolean isEscaped = false;
         for (ByteString.ByteIterator bytes = json.iterator(); bytes.hasNext(); ) {
             byte next = bytes.nextByte();
             halves += next == '"' || next == '{' || next == '}' ? 1 : 0;
+            if (next == '/' && !isQuoted) { // a comment may hide quotes
+                return (long) json.size() * json.size();
+            }
+            isQuoted ^= next == '"' && !isEscaped;
+            isEscaped = next == '\\' && !isEscaped;
+            quoted += isQuoted ? 1 : 0;
+            commas += next == ',' && !isQuoted ? 1 : 0;
         }
-        return halves / 2 * json.size();
+        return Math.max(halves / 2 * json.size(), commas * quoted);
     }
 
     /** For stored JSON that the front also reads outside of requests. A large tree fails with CIRCUIT_BREAKING. */

@@ -1,0 +1,26 @@
+package io.diagon.dsl.json;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.protobuf.ByteString;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class JsonTest {
+    private static long repeatedBytes(String name, String beforeNumbers) {
+        return Json.repeatedBytes(
+                ByteString.copyFromUtf8("{\"" + name + "\":" + beforeNumbers + "[" + "1,".repeat(5000) + "1]}"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "/* \" */"})
+    void aLongNameMayRepeatForEachNumber(String comment) {
+        assertThat(repeatedBytes("\\\"" + "n".repeat(10_000), comment)).isGreaterThan(5000L * 10_000);
+    }
+
+    @Test
+    void aVectorRepeatsLittle() {
+        assertThat(repeatedBytes("vector", "")).isLessThan(100_000);
+    }
+}
