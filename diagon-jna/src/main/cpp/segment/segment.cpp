@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/cancellation.h"
 #include "base/error.h"
 #include "mapping/schema.h"
 #include "segment/stored_batch.h"
@@ -35,6 +36,29 @@ void SegmentCore::verify() const {
 }
 
 const NestedDocuments* SegmentCore::nested(std::string_view path) const { return find_nested(nested_, path); }
+
+uint64_t SegmentCore::live_nested_docs(const BitSet* live, uint32_t live_count) const {
+  if (const std::lock_guard lock(counted_mutex_); counted_.first == live_count) return counted_.second;
+  uint64_t count = 0;
+  std::vector<BitSet> live_at;  // for each path; an outer path precedes those in it
+  for (const NestedDocuments& nested : nested_) {
+    if (live == nullptr) {
+      count += nested.fields.max_doc();
+      continue;
+    }
+    const NestedDocuments* outer = find_outer(nested_, nested.path);
+    BitSet own(nested.fields.max_doc());
+    const BitSet& live_parents = outer == nullptr ? *live : live_at[static_cast<size_t>(outer - nested_.data())];
+    for (uint32_t doc = 0; uint32_t parent : nested.parents()) {
+      if (live_parents.get(parent)) own.set(doc), ++count;
+      ++doc;
+    }
+    live_at.push_back(std::move(own));
+  }
+  const std::lock_guard lock(counted_mutex_);
+  counted_ = {live_count, count};
+  return count;
+}
 
 std::vector<const VectorField*> SegmentCore::vectors() const {
   std::vector<const VectorField*> all;
@@ -72,6 +96,7 @@ std::vector<std::string> SegmentReader::ignored_fields(uint32_t doc) const {
   const InvertedField* ignored = inverted("_ignored");
   if (ignored == nullptr) return names;
   for (auto terms = ignored->terms(); terms->next();) {
+    CancellationScope::spend(16);
     if (ignored->postings(terms->postings())->advance(doc) == doc) names.emplace_back(terms->term());
   }
   return names;

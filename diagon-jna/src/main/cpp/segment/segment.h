@@ -56,6 +56,8 @@ class SegmentCore {
   const std::vector<NestedDocuments>& nested() const noexcept { return nested_; }
   // Null if no document of the segment has an object at the path.
   const NestedDocuments* nested(std::string_view path) const;
+  // Counts the nested documents of live ones. The last count is kept, because statistics ask often. Thread-safe.
+  uint64_t live_nested_docs(const BitSet* live, uint32_t live_count) const;
   // Of all fields, including nested ones.
   std::vector<const VectorField*> vectors() const;
 
@@ -65,6 +67,8 @@ class SegmentCore {
   SegmentFields fields_;
   Lazy<StoredFieldsReader> stored_;
   std::vector<NestedDocuments> nested_;
+  mutable std::mutex counted_mutex_;
+  mutable std::pair<uint32_t, uint64_t> counted_{0, 0};  // live documents, and their nested ones
   mutable std::atomic<bool> committed_{false};
   mutable CommittedDeletions committed_deletions_;
 };

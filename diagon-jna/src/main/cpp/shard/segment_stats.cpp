@@ -6,30 +6,13 @@
 
 namespace diagon {
 
-static uint64_t live_nested_docs(const Segment& segment) {
-  const std::vector<NestedDocuments>& all = segment.core()->nested();
-  uint64_t count = 0;
-  for (const NestedDocuments& nested : all) {
-    count += nested.fields.max_doc();
-    if (segment.live_docs() == nullptr) continue;
-    std::vector<const NestedDocuments*> around;
-    for (auto* outer = find_outer(all, nested.path); outer != nullptr; outer = find_outer(all, outer->path))
-      around.push_back(outer);
-    for (uint32_t doc : nested.parents()) {
-      for (const NestedDocuments* outer : around) doc = outer->parents()[doc];
-      count -= segment.live_docs()->get(doc) ? 0 : 1;
-    }
-  }
-  return count;
-}
-
 v1::SegmentStats segment_stats(const Segment& segment) {
   v1::SegmentStats one;
   one.set_generation(segment_number(segment.core()->name()));
   one.set_docs(segment.live_doc_count());
   one.set_deleted_docs(segment.max_doc() - segment.live_doc_count());
   one.set_bytes(segment.core()->file().bytes().size());
-  one.set_nested_docs(live_nested_docs(segment));
+  one.set_nested_docs(segment.core()->live_nested_docs(segment.live_docs(), segment.live_doc_count()));
   one.set_committed(segment.core()->committed());
   return one;
 }

@@ -158,7 +158,7 @@ public final class NodeApi {
         this.services = new Services(
                 streams.addTo(LargeRequests.charged(
                         new ShardSearchGrpcService(
-                                queryPhase, fetch, shards, readers, breaker, ledger, metrics::slowLog),
+                                queryPhase, fetch, shards, readers, pools.admin(), breaker, ledger, metrics::slowLog),
                         breaker)),
                 streams.addTo(LargeRequests.charged(
                         new ShardWriteGrpcService(

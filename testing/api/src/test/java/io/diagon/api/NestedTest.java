@@ -41,6 +41,23 @@ class NestedTest extends SharedClusterTest {
     }
 
     @Test
+    void statisticsCountTheNestedDocumentsOfLiveOnes() {
+        rest.put("/counted", """
+            {"settings": {"number_of_shards": 1}, "mappings": {"properties": {
+              "a": {"type": "nested", "properties": {"b": {"type": "nested"}}}, "a-b": {"type": "nested"}}}}""");
+        for (int id = 0; id < 20; id++) {
+            rest.put("/counted/_doc/" + id, "{\"a\": [{\"b\": [{}, {}]}, {}], \"a-b\": {}}");
+        }
+        for (int deleted = 1; deleted <= 2; deleted++) {
+            rest.ok("DELETE", "/counted/_doc/" + deleted + "?refresh", "");
+            assertThat(rest.get("/counted/_stats/docs")
+                            .at("/_all/primaries/docs/count")
+                            .asInt())
+                    .isEqualTo(6 * (20 - deleted));
+        }
+    }
+
+    @Test
     void mappingIsReturnedAndProtected() throws Exception {
         assertThat(send("GET", "/n/_mapping", ""))
                 .contains("\"r\":{\"type\":\"nested\",\"include_in_parent\":true,"

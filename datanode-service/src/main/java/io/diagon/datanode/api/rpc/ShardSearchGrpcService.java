@@ -5,6 +5,7 @@ import io.diagon.datanode.api.metrics.ShardStatistics;
 import io.diagon.datanode.api.search.FetchPhase;
 import io.diagon.datanode.api.search.OpenReaders;
 import io.diagon.datanode.api.search.QueryPhase;
+import io.diagon.datanode.base.admission.WorkerPool;
 import io.diagon.datanode.storage.shard.IndexShard;
 import io.diagon.datanode.storage.shard.ShardRegistry;
 import io.diagon.error.GrpcFailures;
@@ -39,15 +40,18 @@ public final class ShardSearchGrpcService extends ShardSearchServiceGrpc.ShardSe
     private final FetchPhase fetch;
     private final ShardRegistry shards;
     private final OpenReaders readers;
+    private final WorkerPool pool;
     private final RequestBreaker breaker;
     private final Ledger ledger;
     private final Supplier<SlowLogEntries> slowLog;
 
+    /** @param pool reads the segments of open readers */
     public ShardSearchGrpcService(
             QueryPhase query,
             FetchPhase fetch,
             ShardRegistry shards,
             OpenReaders readers,
+            WorkerPool pool,
             RequestBreaker breaker,
             Ledger ledger,
             Supplier<SlowLogEntries> slowLog) {
@@ -56,6 +60,7 @@ public final class ShardSearchGrpcService extends ShardSearchServiceGrpc.ShardSe
         this.fetch = fetch;
         this.shards = shards;
         this.readers = readers;
+        this.pool = pool;
         this.breaker = breaker;
         this.ledger = ledger;
     }
@@ -132,9 +137,11 @@ public final class ShardSearchGrpcService extends ShardSearchServiceGrpc.ShardSe
             ListReadersResponse.Builder response =
                     ListReadersResponse.newBuilder().addAllReaders(readers.pointsInTime());
             for (ListReadersResponse.Reader.Builder reader : response.getReadersBuilderList()) {
-                if (withSegments.contains(reader.getReaderId())) {
-                    reader.addAllSegments(ShardStatistics.withNestedDocuments(readers.segments(reader.getReaderId()))
-                            .getSearchableSegmentsList());
+                if (withSegments.contains(reader.getReaderId())
+                        && !memory.cancellation().cancelled()) {
+                    reader.addAllSegments(
+                            ShardStatistics.withNestedDocuments(pool.call(() -> readers.segments(reader.getReaderId())))
+                                    .getSearchableSegmentsList());
                 }
                 memory.add(2L * reader.build().getSerializedSize(), "<readers>");
             }

@@ -97,7 +97,7 @@ public final class PrimaryWriter {
             IndexShard shard = shards.awaitStarted(bulk.getShard(), timeout);
             PrimaryGroup group = groups.of(shard, timeout);
             group.awaitCopies(bulk.getWaitForActiveShards(), timeout);
-            shard.maintenance().awaitMerges(writeTimeout);
+            shard.maintenance().awaitMerges(writeTimeout, pool::run);
             batch = new PrimaryBatch(
                     shard,
                     pool.orRemote(shard.remote().mayWait()),

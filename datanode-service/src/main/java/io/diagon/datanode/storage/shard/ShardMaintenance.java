@@ -18,6 +18,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -424,8 +425,10 @@ public final class ShardMaintenance {
     /**
      * Holds a write back while the merges are far behind. Fails with {@code REJECTED_EXECUTION} if they do not catch up
      * in time.
+     *
+     * @param pool calls the engine and waits, because the call would pin the carrier of a virtual thread
      */
-    public void awaitMerges(long timeoutMillis) {
+    public void awaitMerges(long timeoutMillis, Consumer<Runnable> pool) {
         if (!areMergesBehind()) {
             return;
         }
@@ -440,7 +443,7 @@ public final class ShardMaintenance {
                                     + shard.recentStats().getWaitingSegments() + "]");
                 }
                 LockSupport.parkNanos(MERGE_POLL.toNanos());
-                shard.readStats();
+                pool.accept(shard::readStats);
             }
         } finally {
             shard.counters().throttle.record(System.nanoTime() - start);

@@ -30,8 +30,9 @@ class ShardMaintenanceTest {
         engine.setWaitingSegments(103);
         shard.readStats();
 
-        assertThatThrownBy(() -> maintenance.awaitMerges(-1)).hasMessage("merges are behind, waiting segments [103]");
-        maintenance.awaitMerges(TimeUnit.HOURS.toMillis(1));
+        assertThatThrownBy(() -> maintenance.awaitMerges(-1, Runnable::run))
+                .hasMessage("merges are behind, waiting segments [103]");
+        maintenance.awaitMerges(TimeUnit.HOURS.toMillis(1), Runnable::run);
         assertThat(shard.recentStats().getWaitingSegments()).isEqualTo(100);
         assertThat(shard.counters().throttle.nanos()).isPositive();
         assertThat(shard.counters().throttle.current()).isZero();
