@@ -92,6 +92,16 @@ class OddSourceTest extends SharedClusterTest {
         assertBadRequest("PUT", "/odd/_mapping", mapping.formatted("a", type), "more than once");
     }
 
+    /** The second dynamic template replaces the first in every index, but the cluster state keeps both. */
+    @Test
+    void aTemplateHidesNoDeepMapping() {
+        String deep =
+                "{\"type\": \"keyword\", \"fields\": {\"a\": ".repeat(90) + "{\"type\": \"keyword\"}" + "}}".repeat(90);
+        assertBadRequest("PUT", "/_index_template/deep", """
+            {"index_patterns": ["deep"], "template": {"mappings": {"dynamic_templates": [
+              {"t": {"mapping": %s}}, {"t": {"mapping": {"type": "keyword"}}}]}}}""".formatted(deep), "levels");
+    }
+
     @Test
     void noFieldTakesTheNameOfAScriptsResults() {
         assertBadRequest("PUT", "/reserved", """
