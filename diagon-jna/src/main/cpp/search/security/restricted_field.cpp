@@ -14,6 +14,10 @@ class RestrictedField final : public InvertedField {
     repeats_positions = all.repeats_positions;
     has_features = all.has_features;
     norm_bytes = all.norm_bytes;
+    if (accepts_) {
+      count_accepted_terms();
+      return;
+    }
     const auto& by_doc = all.lengths(visible.size());
     for (uint32_t doc = visible.next_set(0); doc < visible.size(); doc = visible.next_set(doc + 1)) {
       doc_count += by_doc[doc].terms > 0;
@@ -63,6 +67,22 @@ class RestrictedField final : public InvertedField {
     const RestrictedField& field_;
     std::unique_ptr<TermCursor> all_;
   };
+
+  // The lengths of the documents would include the other terms.
+  void count_accepted_terms() {
+    BitSet docs(visible_.size());
+    for (auto terms = all_.terms(); terms->next();) {
+      if (!accepts_(terms->term())) continue;
+      PostingsCursor cursor(all_.list(terms->postings()));
+      for (uint32_t doc = cursor.next(); doc != kNoMoreDocs; doc = cursor.next()) {
+        if (!visible_.get(doc)) continue;
+        doc_count += !docs.get(doc);
+        docs.set(doc);
+        ++sum_doc_freq;
+        sum_total_term_freq += cursor.freq();
+      }
+    }
+  }
 
   bool is_visible(std::string_view text, const TermPostings& term) const {
     if (accepts_ && !accepts_(text)) return false;

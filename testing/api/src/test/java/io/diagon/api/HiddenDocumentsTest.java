@@ -73,6 +73,22 @@ class HiddenDocumentsTest extends SecureClusterTest {
         assertThat(answer("twin-a", members)).isEqualTo(answer("twin-b", members));
     }
 
+    @Test
+    void scoresDoNotCountHiddenFieldsThatWereIgnored() {
+        Client restricted = user("ignoring-reader", """
+            {"index_permissions": [{"index_patterns": ["ignoring-*"], "allowed_actions": ["read"], "fls": ["~h"]}]}""");
+        IntFunction<String> score = number -> {
+            ADMIN.ok("PUT", "/ignoring-" + number, """
+                {"settings": {"mapping.ignore_malformed": true},
+                 "mappings": {"properties": {"v": {"type": "long"}, "h": {"type": "long"}}}}""");
+            String hidden = number == 0 ? "1" : "malformed";
+            ADMIN.ok("PUT", "/ignoring-" + number + "/_doc/1?refresh", "{\"v\": \"x\", \"h\": \"" + hidden + "\"}");
+            String path = "/ignoring-" + number + "/_search?q=_ignored:v&filter_path=hits.max_score";
+            return restricted.send("POST", path, "{}").body();
+        };
+        assertThat(score.apply(0)).contains("0.").isEqualTo(score.apply(1));
+    }
+
     /** A visible row overflows, unless the bounds of its zone make the key a constant. */
     @Test
     void sqlDoesNotTellThemApart() {

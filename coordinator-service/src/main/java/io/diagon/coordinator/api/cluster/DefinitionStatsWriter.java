@@ -1,5 +1,7 @@
 package io.diagon.coordinator.api.cluster;
 
+import static java.util.Objects.requireNonNull;
+
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.index.FieldTypes;
@@ -32,6 +34,11 @@ final class DefinitionStatsWriter {
                     AnalysisSettings::getTokenFiltersList,
                     "analyzer",
                     AnalysisSettings::getAnalyzersList));
+
+    /** Real types and built-in names are far below both limits. An unused parameter may list any others. */
+    private static final int MAX_NAMES = 1000;
+
+    private static final int MAX_NAME_LENGTH = 100;
 
     private DefinitionStatsWriter() {}
 
@@ -84,9 +91,12 @@ final class DefinitionStatsWriter {
         Map<String, LongSummaryStatistics> uses = new TreeMap<>();
         for (IndexMetadata index : indices) {
             names.apply(index)
+                    .filter(name -> name.length() <= MAX_NAME_LENGTH)
+                    .filter(name -> uses.computeIfAbsent(
+                                    name, _ -> uses.size() < MAX_NAMES ? new LongSummaryStatistics() : null)
+                            != null)
                     .collect(Collectors.groupingBy(name -> name, Collectors.counting()))
-                    .forEach((name, count) -> uses.computeIfAbsent(name, _ -> new LongSummaryStatistics())
-                            .accept(count));
+                    .forEach((name, count) -> requireNonNull(uses.get(name)).accept(count));
         }
         JsonMembers.writeObjects(json, member, uses, (name, counts) -> {
             json.writeStringProperty("name", name);

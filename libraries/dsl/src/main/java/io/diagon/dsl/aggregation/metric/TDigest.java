@@ -127,7 +127,8 @@ final class TDigest {
                 double fromRight = middle + step - index - (rightSingle ? 0.5 : 0);
                 double left = digest.getMeans(i);
                 double right = digest.getMeans(i + 1);
-                return Math.clamp(interpolate(left, right, fromLeft / (fromLeft + fromRight)), left, right);
+                double between = interpolate(left, right, fromLeft / (fromLeft + fromRight));
+                return Math.max(left, Math.min(between, right)); // 0.0 may precede -0.0, which Math.clamp refuses
             }
             middle += step;
         }
