@@ -3,6 +3,7 @@ package io.diagon.coordinator.core.jobs;
 import io.diagon.cluster.ClusterState;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.NodeRole;
 import java.time.Duration;
 import java.time.Instant;
@@ -11,6 +12,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -87,12 +90,30 @@ public final class Jobs {
         }));
     }
 
+    /** Nothing preempts a virtual thread, and a user's policy may match many patterns against many names. */
+    private static final class Pausing extends RequestScope {
+        /** About a millisecond of work. */
+        private static final long STEPS_PER_PAUSE = 1 << 19;
+
+        private static final Duration PAUSE = Duration.ofMillis(1);
+
+        private final AtomicLong spent = new AtomicLong();
+
+        @Override
+        public void spend(long steps) {
+            if (spent.addAndGet(steps) > STEPS_PER_PAUSE) {
+                spent.set(0);
+                LockSupport.parkNanos(PAUSE.toNanos());
+            }
+        }
+    }
+
     /** Does nothing while the last work with this name runs. */
     private void inBackground(String name, Runnable work) {
         if (running.add(name)) {
             threads.execute(() -> {
                 try {
-                    work.run();
+                    new Pausing().run(work);
                 } catch (SearchException failure) {
                     LOG.atLevel(
                                     failure.code().retryable() || failure.code() == ErrorCode.VERSION_CONFLICT
