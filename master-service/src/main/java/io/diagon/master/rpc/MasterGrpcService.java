@@ -269,7 +269,6 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
         if (UNLIMITED.contains(command.getKindCase())) {
             return checked.execute(decider, COMMAND_TIMEOUT);
         }
-        UserCommands.checkDepth(command);
         Decider limited =
                 state -> limits.check(state, Owners.assign(state, command, decider.decide(state)), !user.isEmpty());
         return user.isEmpty()

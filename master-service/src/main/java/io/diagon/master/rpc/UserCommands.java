@@ -1,7 +1,6 @@
 package io.diagon.master.rpc;
 
 import com.google.common.util.concurrent.Uninterruptibles;
-import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Message;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.StateSize;
@@ -16,7 +15,6 @@ import io.diagon.memory.MessageHeap;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.record.ClusterRecord;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -41,9 +39,6 @@ final class UserCommands {
     private static final Duration REPORT_TIME = Duration.ofSeconds(3);
 
     private static final Duration PAUSE = Duration.ofMillis(500);
-
-    /** Protobuf parses 100 levels of messages. A valid mapping takes up to 70. */
-    private static final int MAX_DEPTH = 80;
 
     private final StateLimits limits;
     private final Supplier<Map<String, Long>> oldDefinitions;
@@ -95,17 +90,6 @@ final class UserCommands {
             CompletableFuture.delayedExecutor(
                             change.bytes.isEmpty() ? 0 : REPORT_TIME.toMillis(), TimeUnit.MILLISECONDS)
                     .execute(() -> unreported.remove(change));
-        }
-    }
-
-    /** Fails if a node could not parse a message that wraps the parts of this command, such as a whole state. */
-    static void checkDepth(ClusterCommand command) {
-        CodedInputStream encoded = command.toByteString().newCodedInput();
-        encoded.setRecursionLimit(MAX_DEPTH);
-        try {
-            ClusterCommand.parseFrom(encoded);
-        } catch (IOException tooDeep) {
-            throw SearchException.invalid("the definition has more than [" + MAX_DEPTH + "] levels");
         }
     }
 

@@ -96,7 +96,7 @@ class OddSourceTest extends SharedClusterTest {
     @Test
     void aTemplateHidesNoDeepMapping() {
         String deep =
-                "{\"type\": \"keyword\", \"fields\": {\"a\": ".repeat(90) + "{\"type\": \"keyword\"}" + "}}".repeat(90);
+                "{\"type\": \"keyword\", \"fields\": {\"a\": ".repeat(96) + "{\"type\": \"keyword\"}" + "}}".repeat(96);
         assertBadRequest("PUT", "/_index_template/deep", """
             {"index_patterns": ["deep"], "template": {"mappings": {"dynamic_templates": [
               {"t": {"mapping": %s}}, {"t": {"mapping": {"type": "keyword"}}}]}}}""".formatted(deep), "levels");

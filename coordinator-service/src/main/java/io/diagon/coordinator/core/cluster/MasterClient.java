@@ -1,5 +1,6 @@
 package io.diagon.coordinator.core.cluster;
 
+import com.google.protobuf.Message;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.FeatureLevels;
 import io.diagon.error.ErrorCode;
@@ -27,6 +28,9 @@ import java.util.stream.Stream;
 
 /** Sends commands to the leading master. Returns when this coordinator has received the resulting cluster state. */
 public final class MasterClient implements AutoCloseable {
+    /** Of the messages in a command. Protobuf parses 100, the state wraps them in more, and a mapping takes 70. */
+    private static final int MAX_DEPTH = 80;
+
     /** A snapshot may have any number of indices. A larger restore pays this much, so it goes to the master alone. */
     private static final long RESTORE_BYTES = 20 << 20;
 
@@ -81,6 +85,18 @@ public final class MasterClient implements AutoCloseable {
         return Stream.concat(known, configured.current().stream()).distinct().toList();
     }
 
+    /** The masters check the depth of restored mappings. A template may keep a deep part that no index gets. */
+    private static void checkDepth(Object value, int depth) {
+        if (value instanceof List<?> elements) {
+            elements.forEach(element -> checkDepth(element, depth));
+        } else if (value instanceof Message message) {
+            if (depth > MAX_DEPTH) {
+                throw SearchException.invalid("the definition has more than [" + MAX_DEPTH + "] levels");
+            }
+            message.getAllFields().values().forEach(member -> checkDepth(member, depth + 1));
+        }
+    }
+
     /**
      * Executes the command and waits until the new state is known here, so that the next request to this coordinator
      * sees the change.
@@ -95,6 +111,7 @@ public final class MasterClient implements AutoCloseable {
                         "<cluster_command>");
             } else {
                 MessageHeap.charge(command, memory, "<cluster_command>");
+                checkDepth(command, 1);
             }
             RequestScope.current().beforeChange();
             String owner = watcher.current().featureLevel() < FeatureLevels.VERSION_1_1
