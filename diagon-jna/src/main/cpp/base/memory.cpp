@@ -57,7 +57,10 @@ MemoryOwner& MemoryOwner::of(int64_t group, std::string_view index) {
   const std::lock_guard lock(owners_mutex);
   auto& [held, indices] = owning_groups[group];
   MemoryOwner& owner = indices[std::hash<std::string_view>()(index) % indices.size()];
-  if (owner.of_group_ == nullptr) owner.of_group_ = &held, owner.group_ = group;
+  if (owner.of_group_ == nullptr) {
+    owner.of_group_ = &held;
+    owner.group_ = group;
+  }
   return owner;
 }
 

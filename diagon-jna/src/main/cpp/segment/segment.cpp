@@ -50,7 +50,10 @@ uint64_t SegmentCore::live_nested_docs(const BitSet* live, uint32_t live_count) 
     BitSet own(nested.fields.max_doc());
     const BitSet& live_parents = outer == nullptr ? *live : live_at[static_cast<size_t>(outer - nested_.data())];
     for (uint32_t doc = 0; uint32_t parent : nested.parents()) {
-      if (live_parents.get(parent)) own.set(doc), ++count;
+      if (live_parents.get(parent)) {
+        own.set(doc);
+        ++count;
+      }
       ++doc;
     }
     live_at.push_back(std::move(own));

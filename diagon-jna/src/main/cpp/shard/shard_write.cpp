@@ -1,3 +1,4 @@
+// Over 400 lines, because writes and realtime gets find the current version of a document in the same way.
 #include <algorithm>
 #include <ranges>
 

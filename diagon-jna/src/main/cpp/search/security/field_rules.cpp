@@ -51,7 +51,8 @@ class FieldRules::SourceWriter {
       append_member_name(name, out_);
       // The document parser ignores dots at the end of a name.
       const std::string path = prefix + std::string(name.substr(0, name.find_last_not_of('.') + 1));
-      if (write(value, {path, rules_.is_in_source(path), rules_.is_masked(path)}))
+      const bool is_visible = rules_.is_in_source(path);
+      if (write(value, {path, is_visible, is_visible && !value.is_object() && rules_.is_masked(path)}))
         any = true;
       else
         out_.resize(before);
@@ -64,7 +65,8 @@ class FieldRules::SourceWriter {
   // The values of an array share it.
   struct Member {
     const std::string& path;
-    bool is_visible, is_masked;
+    bool is_visible;
+    bool is_masked;  // false for a hidden member and for an object, which do not need it
   };
 
   bool write(simdjson::dom::element value, const Member& member) {

@@ -45,7 +45,7 @@ public final class StateLimits {
 
     /**
      * New fields may exceed that memory so many times. Otherwise documents would fail while a node is away. With more,
-     * the mappings of one owner could take all memory of the engines, which cannot refuse them.
+     * the mappings of all owners together could exceed the memory of the engines.
      */
     private static final int FIELD_HEADROOM = 2;
 

@@ -11,6 +11,7 @@ import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.StringList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.LongSummaryStatistics;
 import java.util.Map;
@@ -90,13 +91,14 @@ final class DefinitionStatsWriter {
             Function<IndexMetadata, Stream<String>> names) {
         Map<String, LongSummaryStatistics> uses = new TreeMap<>();
         for (IndexMetadata index : indices) {
-            names.apply(index)
-                    .filter(name -> name.length() <= MAX_NAME_LENGTH)
-                    .filter(name -> uses.computeIfAbsent(
-                                    name, _ -> uses.size() < MAX_NAMES ? new LongSummaryStatistics() : null)
-                            != null)
-                    .collect(Collectors.groupingBy(name -> name, Collectors.counting()))
-                    .forEach((name, count) -> requireNonNull(uses.get(name)).accept(count));
+            Map<String, Long> ofIndex = new HashMap<>();
+            names.apply(index).forEach(name -> {
+                if (uses.containsKey(name) || (uses.size() < MAX_NAMES && name.length() <= MAX_NAME_LENGTH)) {
+                    uses.computeIfAbsent(name, _ -> new LongSummaryStatistics());
+                    ofIndex.merge(name, 1L, Long::sum);
+                }
+            });
+            ofIndex.forEach((name, count) -> requireNonNull(uses.get(name)).accept(count));
         }
         JsonMembers.writeObjects(json, member, uses, (name, counts) -> {
             json.writeStringProperty("name", name);

@@ -73,32 +73,20 @@ public final class ShardSearchGrpcService extends ShardSearchServiceGrpc.ShardSe
                 breaker,
                 request,
                 request.getUser(),
-                memory -> query.query(request, arrival, memory.cancellation(), memory)
-                        .thenApply(response -> {
-                            ledger.countSearch(
-                                    request.getUser(), memory.cancellation().cancelled());
-                            return response;
-                        }));
+                memory -> query.query(request, arrival, memory).thenApply(response -> {
+                    ledger.countSearch(request.getUser(), memory.cancellation().cancelled());
+                    return response;
+                }));
     }
 
     @Override
     public void fetch(NodeFetchRequest request, StreamObserver<NodeResponse> observer) {
-        Calls.answerShards(
-                observer,
-                breaker,
-                request,
-                request.getUser(),
-                memory -> fetch.fetch(request, memory.cancellation(), memory));
+        Calls.answerShards(observer, breaker, request, request.getUser(), memory -> fetch.fetch(request, memory));
     }
 
     @Override
     public void collectStatistics(NodeStatisticsRequest request, StreamObserver<NodeResponse> observer) {
-        Calls.answerShards(
-                observer,
-                breaker,
-                request,
-                request.getUser(),
-                memory -> fetch.statistics(request, memory.cancellation(), memory));
+        Calls.answerShards(observer, breaker, request, request.getUser(), memory -> fetch.statistics(request, memory));
     }
 
     @Override

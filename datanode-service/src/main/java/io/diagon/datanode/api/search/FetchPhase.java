@@ -12,7 +12,6 @@ import io.diagon.datanode.storage.shard.ShardMaintenance;
 import io.diagon.datanode.storage.shard.ShardObserver;
 import io.diagon.datanode.storage.shard.ShardRegistry;
 import io.diagon.datanode.storage.shard.SlowLog;
-import io.diagon.engine.Cancellation;
 import io.diagon.error.Attempt;
 import io.diagon.error.Attempt.Threads;
 import io.diagon.error.SearchException;
@@ -59,8 +58,7 @@ public final class FetchPhase {
     }
 
     /** Shards whose turn comes when the portion is full return no documents. */
-    public List<CompletableFuture<ShardResult>> fetch(
-            NodeFetchRequest request, Cancellation cancellation, ResponseMemory memory) {
+    public List<CompletableFuture<ShardResult>> fetch(NodeFetchRequest request, ResponseMemory memory) {
         Trace trace = Trace.current();
         Tasks tasks = new Tasks(request.getShardsCount());
         int shape = request.getFetchSpec().hashCode();
@@ -76,7 +74,7 @@ public final class FetchPhase {
                             return ByteString.EMPTY;
                         }
                         long start = System.nanoTime();
-                        ByteString documents = fetch(shard, fetch, request, cancellation, memory, trace);
+                        ByteString documents = fetch(shard, fetch, request, memory, trace);
                         shortTasks.record(kind, System.nanoTime() - start);
                         return documents;
                     };
@@ -84,7 +82,8 @@ public final class FetchPhase {
                     Supplier<ByteString> plain = () -> read(target, work);
                     Supplier<ByteString> scripted = () -> read(
                             target,
-                            shard -> scripts.host(shard.id(), cancellation::cancelled, () -> work.apply(shard)));
+                            shard -> scripts.host(
+                                    shard.id(), memory.cancellation()::cancelled, () -> work.apply(shard)));
                     CompletableFuture<Attempt<ByteString>> first = run(
                             Runnable::run,
                             () -> isShort
@@ -143,8 +142,7 @@ public final class FetchPhase {
     }
 
     /** Collects term statistics. Returns one future for each target, in the order of the request. */
-    public List<CompletableFuture<ShardResult>> statistics(
-            NodeStatisticsRequest request, Cancellation cancellation, ResponseMemory memory) {
+    public List<CompletableFuture<ShardResult>> statistics(NodeStatisticsRequest request, ResponseMemory memory) {
         Tasks tasks = new Tasks(request.getTargetsCount());
         return request.getTargetsList().stream()
                 .map(target -> answer(
@@ -158,19 +156,16 @@ public final class FetchPhase {
                                                 "<term_statistics>",
                                                 ByteString::size,
                                                 () -> lease.searcher()
-                                                        .statistics(request.getShardSearchRequest(), cancellation));
+                                                        .statistics(
+                                                                request.getShardSearchRequest(),
+                                                                memory.cancellation()));
                                     }
                                 }))))
                 .toList();
     }
 
     private ByteString fetch(
-            IndexShard shard,
-            ShardFetch fetch,
-            NodeFetchRequest request,
-            Cancellation cancellation,
-            ResponseMemory memory,
-            Trace trace) {
+            IndexShard shard, ShardFetch fetch, NodeFetchRequest request, ResponseMemory memory, Trace trace) {
         long start = System.nanoTime();
         List<ShardCounters.Operation> counters =
                 shard.counters().ofSearch(request.getStatsGroupsList(), ShardCounters.Group::fetch);
@@ -180,7 +175,8 @@ public final class FetchPhase {
             int[] docs =
                     fetch.getDocsList().stream().mapToInt(Integer::intValue).toArray();
             return memory.readDocuments(
-                    ByteString::size, () -> lease.searcher().fetch(request.getFetchSpec(), docs, cancellation));
+                    ByteString::size,
+                    () -> lease.searcher().fetch(request.getFetchSpec(), docs, memory.cancellation()));
         } finally {
             long took = System.nanoTime() - start;
             for (ShardCounters.Operation counter : counters) {

@@ -13,7 +13,6 @@ import io.diagon.datanode.storage.shard.ShardMaintenance;
 import io.diagon.datanode.storage.shard.ShardObserver;
 import io.diagon.datanode.storage.shard.ShardRegistry;
 import io.diagon.datanode.storage.shard.SlowLog;
-import io.diagon.engine.Cancellation;
 import io.diagon.engine.SearchUsage;
 import io.diagon.error.Attempt;
 import io.diagon.error.Attempt.Threads;
@@ -117,16 +116,13 @@ public final class QueryPhase {
      * completes the response.
      *
      * @param arrivalNanos when the request arrived; its timeout begins here
-     * @param cancellation set when the caller has cancelled the request
      * @param memory counts the response
      */
-    public CompletableFuture<NodeResponse> query(
-            NodeQueryRequest request, long arrivalNanos, Cancellation cancellation, ResponseMemory memory) {
+    public CompletableFuture<NodeResponse> query(NodeQueryRequest request, long arrivalNanos, ResponseMemory memory) {
         Shared shared = new Shared(
                 request,
                 arrivalNanos,
                 arrivalNanos + TimeUnit.MILLISECONDS.toNanos(request.getTimeoutMillis()),
-                cancellation,
                 memory,
                 request.hasRequestCache() ? request.getRequestCache() : cachedByDefault(request),
                 request.getCanMatch() ? new TimeFilter(request.getShardSearchRequest()) : null,
@@ -186,7 +182,6 @@ public final class QueryPhase {
             NodeQueryRequest request,
             long arrivalNanos,
             long deadlineNanos,
-            Cancellation cancellation,
             ResponseMemory memory,
             boolean cached,
             @Nullable TimeFilter timeFilter,
@@ -200,11 +195,11 @@ public final class QueryPhase {
         }
 
         boolean endsSoon() {
-            return cancellation.cancelled() || expired(System.nanoTime() + TimeUnit.SECONDS.toNanos(1));
+            return memory.cancellation().cancelled() || expired(System.nanoTime() + TimeUnit.SECONDS.toNanos(1));
         }
 
         boolean hasEnded() {
-            return cancellation.cancelled() || expired(System.nanoTime());
+            return memory.cancellation().cancelled() || expired(System.nanoTime());
         }
 
         /** The remaining time for the engine; 0: no limit. */
@@ -332,7 +327,7 @@ public final class QueryPhase {
          */
         private Attempt<ShardResult> search(int onCaller) {
             long started = System.nanoTime();
-            if (shared.cancellation.cancelled()) {
+            if (shared.memory.cancellation().cancelled()) {
                 throw new SearchException(ErrorCode.TASK_CANCELLED, "task was cancelled");
             }
             if (shared.expired(started)) {
@@ -466,7 +461,7 @@ public final class QueryPhase {
                             shared.bound == null ? request : shared.bound.addTo(request),
                             target.getOrdinal(),
                             limitMillis,
-                            shared.cancellation);
+                            shared.memory.cancellation());
             return hasScripts ? scripts.host(target.getShard(), shared::hasEnded, call) : call.get();
         }
 

@@ -14,7 +14,6 @@ import io.diagon.datanode.storage.shard.IndexShard;
 import io.diagon.datanode.storage.shard.OpenShards;
 import io.diagon.datanode.storage.shard.ShardObserver;
 import io.diagon.datanode.storage.shard.ShardRegistry;
-import io.diagon.engine.Cancellation;
 import io.diagon.error.ErrorCode;
 import io.diagon.memory.Ledger;
 import io.diagon.memory.RequestBreaker;
@@ -96,10 +95,10 @@ class QueryPhaseTest {
     @Test
     void cancelledSearchLeavesTheQueue() throws Exception {
         var _ = blockTheOnlyThread();
-        Cancellation cancellation = new Cancellation();
-        var response = phase.query(request(10, 1).build(), System.nanoTime(), cancellation, memory());
+        ResponseMemory memory = memory();
+        var response = phase.query(request(10, 1).build(), System.nanoTime(), memory);
 
-        cancellation.cancel();
+        memory.cancellation().cancel();
         phase.failExpired();
 
         assertThat(pool.queued()).isZero();
@@ -157,7 +156,7 @@ class QueryPhaseTest {
                             readers,
                             new RequestCache(0),
                             ShardObserver.NONE)
-                    .query(request.build(), System.nanoTime(), new Cancellation(), memory());
+                    .query(request.build(), System.nanoTime(), memory());
             engine.release();
             assertThat(response.join().getResultsList()).hasSize(1000).allMatch(ShardResult::hasResponse);
 
@@ -171,7 +170,7 @@ class QueryPhaseTest {
             CompletableFuture<Void> queued = new CompletableFuture<>();
             wide.execute(queued::join);
             var fetched = new FetchPhase(shards, wide, scripts, shortTasks, readers, ShardObserver.NONE)
-                    .fetch(fetch.build(), new Cancellation(), memory());
+                    .fetch(fetch.build(), memory());
             queued.complete(null);
             assertThat(fetched).allMatch(result -> result.join().hasResponse());
         }
@@ -228,7 +227,7 @@ class QueryPhaseTest {
         FetchPhase fetch = new FetchPhase(shards, pool, scripts, shortTasks, readers, ShardObserver.NONE);
 
         for (int second = 0; second < 180; second++) {
-            fetch.fetch(renewal.build(), new Cancellation(), memory());
+            fetch.fetch(renewal.build(), memory());
             assertThat(readersAfterSeconds(1)).isEqualTo(2);
         }
         assertThat(readersAfterSeconds(60)).isZero();
@@ -243,10 +242,10 @@ class QueryPhaseTest {
 
     @Test
     void cancelledSearchDoesNotRun() {
-        Cancellation cancellation = new Cancellation();
-        cancellation.cancel();
+        ResponseMemory memory = memory();
+        memory.cancellation().cancel();
 
-        ShardResult cancelled = phase.query(request(10, 1).build(), System.nanoTime(), cancellation, memory())
+        ShardResult cancelled = phase.query(request(10, 1).build(), System.nanoTime(), memory)
                 .join()
                 .getResults(0);
 
@@ -335,9 +334,7 @@ class QueryPhaseTest {
     }
 
     private ShardResult query(NodeQueryRequest.Builder request) {
-        return phase.query(request.build(), System.nanoTime(), new Cancellation(), memory())
-                .join()
-                .getResults(0);
+        return phase.query(request.build(), System.nanoTime(), memory()).join().getResults(0);
     }
 
     private static NodeQueryRequest.Builder request(int size, long nowMillis) {
@@ -366,7 +363,6 @@ class QueryPhaseTest {
                                         .setReaderGeneration(generation)
                                         .addDocs(0))
                                 .build(),
-                        new Cancellation(),
                         memory())
                 .getFirst()
                 .join();
