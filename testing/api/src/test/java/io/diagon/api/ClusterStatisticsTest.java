@@ -2,6 +2,8 @@ package io.diagon.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -28,6 +30,17 @@ class ClusterStatisticsTest extends SharedClusterTest {
         assertThat(indices.get("analysis").findValuesAsString("name"))
                 .containsExactlyInAnyOrder("length", "custom", "whitespace", "lowercase", "simple");
         assertBadRequest("GET", "/_cluster/stats/jvm/docs/nodes/_all", "", "indices stats are not requested");
+    }
+
+    @Test
+    void theNamesInAnUnusedParameterDoNotAllReachTheResponse() throws Exception {
+        String names = IntStream.range(0, 20_000).mapToObj(n -> "\"f" + n + '"').collect(Collectors.joining(","));
+        send("PUT", "/cluttered", """
+                {"settings": {"analysis": {"analyzer": {"a": {"type": "standard", "filter": [%s]}}}}}""".formatted(names));
+        JsonNode filters = rest.get("/_cluster/stats").at("/indices/analysis/built_in_filters");
+        send("DELETE", "/cluttered", "");
+
+        assertThat(filters.size()).isBetween(1, 2000);
     }
 
     @Test

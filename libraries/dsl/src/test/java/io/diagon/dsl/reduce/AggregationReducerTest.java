@@ -114,6 +114,16 @@ class AggregationReducerTest {
     }
 
     @Test
+    void aPercentileBetweenTheTwoZerosIsZero() {
+        PercentilesPartial zeros = PercentilesPartial.newBuilder()
+                .addAllMeans(List.of(0.0, -0.0))
+                .addAllWeights(List.of(10.0, 10.0))
+                .build();
+
+        assertThat(Math.abs(percentile(zeros, 50))).isZero();
+    }
+
+    @Test
     void emptyBucketsCountTowardsMaxBuckets() {
         for (boolean filters : new boolean[] {false, true}) {
             Aggregation nested = Aggregation.getDefaultInstance();
