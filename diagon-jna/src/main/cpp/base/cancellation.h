@@ -14,7 +14,7 @@ struct Cancelled final : std::bad_alloc {
 };
 
 // Lets code without a Deadline end a cancelled request, or an overdue call on an EventLoop. An AllocationGuard checks
-// it, so only a long loop that allocates nothing has to.
+// it, and so do postings and Scorer::seek. So only a long loop that uses none of them has to.
 class CancellationScope {
  public:
   // The host sets the flag, which may be null.

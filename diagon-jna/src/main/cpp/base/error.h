@@ -36,6 +36,7 @@ enum class ErrorCode : int32_t {
   kRepository = 61,
   kWorkerThreadRequired = 72,
   kUnsupportedFormat = 75,
+  kCpuLimit = 82,
 };
 
 // Fails a request, or one operation of a batch. It never leaves the engine: the C ABI translates it to a code and a

@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/cancellation.h"
 #include "encoding/packing.h"
 #include "postings/kernels.h"
 
@@ -73,7 +74,8 @@ const uint8_t* PostingsList::unpack_short(uint32_t* docs, uint32_t* freqs) const
   return at;
 }
 
-void PostingsList::unpack_docs(uint32_t block, uint32_t* docs) const noexcept {
+void PostingsList::unpack_docs(uint32_t block, uint32_t* docs) const {
+  CancellationScope::spend(kPostingsBlock);
   const BlockReference& reference = references[block];
   uint32_t base = base_of(block);
   const uint32_t* data = words + reference.word;
@@ -105,7 +107,8 @@ void PostingsList::unpack_freqs(uint32_t block, uint32_t* freqs) const noexcept 
   }
 }
 
-void PostingsList::unpack_positions(uint64_t block, uint32_t* differences) const noexcept {
+void PostingsList::unpack_positions(uint64_t block, uint32_t* differences) const {
+  CancellationScope::spend(kPositionBlock);
   uint32_t bits = position_blocks[block] & ((1u << kPositionBitsBits) - 1);
   const uint32_t* data = position_words + size_t{4} * (position_blocks[block] >> kPositionBitsBits);
   if (uint64_t before = block * kPositionBlock; total_term_freq - before >= kPositionBlock) {

@@ -3,7 +3,6 @@
 #include <algorithm>
 #include <array>
 
-#include "base/cancellation.h"
 #include "query/scorers/batch.h"
 
 namespace diagon {

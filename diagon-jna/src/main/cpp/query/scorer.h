@@ -9,6 +9,7 @@
 
 #include "base/assertions.h"
 #include "base/bit_set.h"
+#include "base/cancellation.h"
 #include "query/work.h"
 #include "segment/segment_reader.h"
 
@@ -50,8 +51,12 @@ class Scorer {
   uint32_t doc() const noexcept { return doc_; }
   // Moves to the first match >= target (target > doc()), or to kNoMoreDocs.
   virtual uint32_t advance(uint32_t target) = 0;
-  // Like advance, but does not move if doc() is already the target or a later document.
-  uint32_t seek(uint32_t target) { return before(target) ? advance(target) : doc_; }
+  // Like advance, but does not move if doc() is already the target or a later document. Scorers move their clauses
+  // with it, so it checks for a cancellation.
+  uint32_t seek(uint32_t target) {
+    CancellationScope::spend(1);
+    return before(target) ? advance(target) : doc_;
+  }
   // The score of doc().
   virtual float score() = 0;
   // How often doc() has the term, phrase or span. Only the scorers of these know it, after advance.

@@ -98,7 +98,7 @@ auto leniently(bool lenient, F&& make) -> decltype(make()) {
     if (!lenient || error.code() == ErrorCode::kCircuitBreaking || error.code() == ErrorCode::kTaskCancelled ||
         error.code() == ErrorCode::kTooManyClauses || error.code() == ErrorCode::kCorruptIndex ||
         error.code() == ErrorCode::kScriptHostRequired || error.code() == ErrorCode::kScript ||
-        error.code() == ErrorCode::kIo)
+        error.code() == ErrorCode::kIo || error.code() == ErrorCode::kCpuLimit)
       throw;
     return match_none_weight();
   }

@@ -204,6 +204,7 @@ void DisMaxScorer::refill(BufferedClause& clause, uint32_t limit) {
     clause.scorer->set_min_competitive_score(
         next_float_below(min_competitive_score_ - others * static_cast<double>(tie_breaker_)));
   }
+  CancellationScope::spend(kBatch);
   clause.at = 0;
   clause.count = clause.scorer->next_batch(clause.from, limit, clause.docs.get(), clause.scores.get());
 }

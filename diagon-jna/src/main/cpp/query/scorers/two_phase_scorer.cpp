@@ -50,6 +50,7 @@ uint32_t TwoPhaseScorer::verify(double* scores, uint32_t count) {
 }
 
 uint32_t TwoPhaseScorer::read(uint32_t& from, uint32_t limit, bool scores) {
+  CancellationScope::spend(kBatch);
   double* buffer = score_buffer(scores);
   return verify(buffer, approximation_->next_batch(from, limit, docs_.data(), buffer));
 }

@@ -10,6 +10,7 @@
 namespace diagon {
 
 void WindowScorer::load(uint32_t doc) {
+  CancellationScope::spend(width_);
   loaded_from_ = doc / width_ * width_;
   std::fill_n(words_.begin(), width_ / 64, 0);
   evaluate(loaded_from_, std::min(loaded_from_ + width_, max_doc_), words_.data());

@@ -142,11 +142,12 @@ public final class TextWorker {
                         new WorkerCall(isEssential ? "" : owner, System.nanoTime(), DEADLINE),
                         socket -> exchange(socket, work));
             } catch (SearchException failed) {
-                boolean isTooSlow = failed.code() == ErrorCode.ILLEGAL_ARGUMENT;
-                if (isTooSlow && !isEssential) {
+                boolean isInputAtFault =
+                        failed.code() == ErrorCode.CPU_LIMIT || failed.code() == ErrorCode.ILLEGAL_ARGUMENT;
+                if (isInputAtFault && !isEssential) {
                     throw failed;
                 }
-                if (isTooSlow || !isEssential || attempt == ESSENTIAL_ATTEMPTS) {
+                if (isInputAtFault || !isEssential || attempt == ESSENTIAL_ATTEMPTS) {
                     throw new SearchException(
                             ErrorCode.CIRCUIT_BREAKING, failed.toFailure().getReason(), failed);
                 }

@@ -106,7 +106,9 @@ public enum ErrorCode {
     CONNECT_TRANSPORT(79, "connect_transport_exception", 500, true),
     NO_SUCH_REMOTE_CLUSTER(80, "no_such_remote_cluster_exception", 404, false),
     /** A worker has ended during the request, which was not to blame. A write may have been applied. */
-    WORKER_UNAVAILABLE(81, "node_closed_exception", 503, false);
+    WORKER_UNAVAILABLE(81, "node_closed_exception", 503, false),
+    /** Work has used up its CPU time in a worker. The input may be valid, so no search skips it. */
+    CPU_LIMIT(82, "illegal_argument_exception", 400, false);
 
     private static final ErrorCode[] BY_NUMBER = new ErrorCode[128];
 
