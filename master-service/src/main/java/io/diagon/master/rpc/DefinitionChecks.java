@@ -1,9 +1,5 @@
 package io.diagon.master.rpc;
 
-import com.google.common.cache.CacheBuilder;
-import com.google.common.cache.CacheLoader;
-import com.google.common.cache.LoadingCache;
-import com.google.common.util.concurrent.Uninterruptibles;
 import io.diagon.cluster.ClusterState;
 import io.diagon.error.ConnectionLoss;
 import io.diagon.error.ErrorCode;
@@ -24,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -43,13 +38,6 @@ public final class DefinitionChecks implements CheckedCommands.Check, AutoClosea
     /** A definition that crashes a data node must not be sent to all of them. */
     private static final int MAX_LOST_CALLS = 2;
 
-    /** Of the definitions that one sender has on their way. A larger one goes alone. */
-    private static final int SENT_BYTES = 1 << 20;
-
-    /** A tiny change sends the whole definition of its index, so the size of a command does not bound its check. */
-    private final LoadingCache<String, Semaphore> roomBySender =
-            CacheBuilder.newBuilder().weakValues().build(CacheLoader.from(() -> new Semaphore(SENT_BYTES, true)));
-
     private final Function<Node, ManagedChannel> connect;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
     /** The node that answered last. It is asked before the others without a copy. */
@@ -57,23 +45,6 @@ public final class DefinitionChecks implements CheckedCommands.Check, AutoClosea
 
     public DefinitionChecks(Function<Node, ManagedChannel> connect) {
         this.connect = connect;
-    }
-
-    /** Waits for the sender's earlier checks. Without a user, the index is the sender. */
-    @Override
-    public void check(ClusterState state, IndexDefinitions.Changed changed) {
-        String user = CurrentUser.name();
-        Semaphore room =
-                roomBySender.getUnchecked(user.isEmpty() ? changed.definition().getIndexName() : user);
-        int bytes = Math.min(changed.definition().getSerializedSize(), SENT_BYTES);
-        if (!Uninterruptibles.tryAcquireUninterruptibly(room, bytes, timeout(changed))) {
-            throw new SearchException(ErrorCode.REJECTED_EXECUTION, "too many changes of indices wait for their check");
-        }
-        try {
-            ask(state, changed);
-        } finally {
-            room.release(bytes);
-        }
     }
 
     private static Duration timeout(IndexDefinitions.Changed changed) {
@@ -84,7 +55,8 @@ public final class DefinitionChecks implements CheckedCommands.Check, AutoClosea
      * Asks one data node after the other until one answers. If no data node can be reached, only plain definitions
      * pass.
      */
-    private void ask(ClusterState state, IndexDefinitions.Changed changed) {
+    @Override
+    public void check(ClusterState state, IndexDefinitions.Changed changed) {
         Set<String> holders = holders(state, changed.definition().getIndexName());
         List<Node> nodes = state.nodesWith(NodeRole.DATA).stream()
                 .filter(node -> node.getGrpcPort() > 0)

@@ -80,6 +80,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -119,7 +120,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
     private final PublishedStates published;
     private final ReplicatedLog raft;
     private final CommandQueue queue;
-    private final DefinitionChecks checks;
+    private final CheckedCommands checked;
     private final NodeRegistry registry;
     private final Adoption adoption;
     private final Upgrade upgrade;
@@ -140,7 +141,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
             LongSupplier clock) {
         this.raft = raft;
         this.queue = queue;
-        this.checks = checks;
+        this.checked = new CheckedCommands(checks);
         this.published = published;
         this.registry = registry;
         this.adoption = adoption;
@@ -262,18 +263,16 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
         String source = LowerCase.of(command.getKindCase().name());
         String user = userOf(command);
         String waiting = command.hasShardFailed() ? ownerIfStarting(command.getShardFailed()) : user;
-        CheckedCommands checked = new CheckedCommands(
-                (decider, timeout) -> CurrentUser.call(waiting, () -> queue.execute(source, decider, timeout)),
-                (seen, changed) -> CurrentUser.run(user, () -> checks.check(seen, changed)));
+        CheckedCommands.Executor inQueue =
+                (decider, timeout) -> CurrentUser.call(waiting, () -> queue.execute(source, decider, timeout));
+        Function<Decider, ClusterState> executor = decider -> checked.execute(user, inQueue, decider, COMMAND_TIMEOUT);
         Decider decider = user.isEmpty() ? decider(command) : decisions.limited(user, decider(command));
         if (UNLIMITED.contains(command.getKindCase())) {
-            return checked.execute(decider, COMMAND_TIMEOUT);
+            return executor.apply(decider);
         }
         Decider limited =
                 state -> limits.check(state, Owners.assign(state, command, decider.decide(state)), !user.isEmpty());
-        return user.isEmpty()
-                ? checked.execute(limited, COMMAND_TIMEOUT)
-                : users.execute(user, command, limited, admitted -> checked.execute(admitted, COMMAND_TIMEOUT));
+        return user.isEmpty() ? executor.apply(limited) : users.execute(user, command, limited, executor);
     }
 
     /** Empty for the work of nodes. New fields and the steps of a split are commands of the owner of their index. */

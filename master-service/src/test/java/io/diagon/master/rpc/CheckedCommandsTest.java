@@ -3,6 +3,7 @@ package io.diagon.master.rpc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ClusterStateBuilder;
 import io.diagon.error.ErrorCode;
@@ -29,15 +30,18 @@ class CheckedCommandsTest {
     private ClusterState state = ClusterState.UNKNOWN;
     private final List<List<String>> checked = new ArrayList<>();
     private Runnable meanwhile = () -> {};
-    private final CheckedCommands commands =
-            new CheckedCommands((decider, timeout) -> carryOut(decider), (seen, changed) -> {
-                List<String> fields = fields(changed);
-                checked.add(fields);
-                meanwhile.run();
-                if (fields.contains("bad")) {
-                    throw new SearchException(ErrorCode.MAPPER_PARSING, "no such analyzer");
-                }
-            });
+    private final CheckedCommands commands = new CheckedCommands((seen, changed) -> {
+        List<String> fields = fields(changed);
+        checked.add(fields);
+        meanwhile.run();
+        if (fields.contains("bad")) {
+            throw new SearchException(ErrorCode.MAPPER_PARSING, "no such analyzer");
+        }
+    });
+
+    private void execute(String user, Decider decider) {
+        commands.execute(user, (wrapped, _) -> carryOut(wrapped), decider, LIMIT);
+    }
 
     private ClusterState carryOut(Decider decider) {
         state = ClusterStateBuilder.apply(
@@ -62,10 +66,16 @@ class CheckedCommandsTest {
     }
 
     private static Decider map(String index, String field) {
+        return map(
+                index,
+                IndexMapping.newBuilder()
+                        .addProperties(FieldMapping.newBuilder().setName(field).setType(FieldType.TEXT)));
+    }
+
+    private static Decider map(String index, IndexMapping.Builder mapping) {
         PutMappingCommand command = PutMappingCommand.newBuilder()
                 .addIndexUuids(index)
-                .setMapping(IndexMapping.newBuilder()
-                        .addProperties(FieldMapping.newBuilder().setName(field).setType(FieldType.TEXT)))
+                .setMapping(mapping)
                 .build();
         return state -> IndexChanges.putMapping(state, command);
     }
@@ -78,35 +88,53 @@ class CheckedCommandsTest {
 
     @Test
     void doesNotStoreAnInvalidDefinition() {
-        commands.execute(create("a"), LIMIT);
-        assertThatThrownBy(() -> commands.execute(map("a", "bad"), LIMIT)).hasMessage("no such analyzer");
+        execute("", create("a"));
+        assertThatThrownBy(() -> execute("", map("a", "bad"))).hasMessage("no such analyzer");
         assertThat(stored("a")).isEmpty();
-        commands.execute(map("a", "good"), LIMIT);
+        execute("", map("a", "good"));
         assertThat(stored("a")).containsExactly("good");
     }
 
     @Test
     void checksADefinitionAgainIfItChangedDuringTheCheck() {
-        commands.execute(create("a"), LIMIT);
+        execute("", create("a"));
         checked.clear();
         meanwhile = () -> {
             meanwhile = () -> {};
             carryOut(map("a", "other"));
         };
-        commands.execute(map("a", "mine"), LIMIT);
+        execute("", map("a", "mine"));
         assertThat(checked).containsExactly(List.of("mine"), List.of("other", "mine"));
         assertThat(stored("a")).containsExactly("other", "mine");
     }
 
     @Test
-    void skipsTheCheckIfNoDefinitionChanges() {
-        commands.execute(create("a"), LIMIT);
-        commands.execute(map("a", "field"), LIMIT);
+    void aLargeDefinitionDelaysOnlyItsSenderWhoWaitsWithoutADecision() throws InterruptedException {
+        List.of("large", "same").forEach(name -> execute("", create(name)));
         checked.clear();
-        commands.execute(map("a", "field"), LIMIT);
-        commands.execute(
-                before -> IndexChanges.updateSettings(before, UpdateIndexSettingsCommand.getDefaultInstance(), 1),
-                LIMIT);
+        ByteString large = ByteString.copyFromUtf8("{\"a\":\"" + "x".repeat(1 << 20) + "\"}");
+        Thread same = new Thread(() -> execute("owner", map("same", "mine")));
+        meanwhile = () -> {
+            meanwhile = () -> {};
+            same.start();
+            while (same.isAlive() && same.getState() != Thread.State.TIMED_WAITING) {
+                Thread.onSpinWait();
+            }
+            execute("another owner", map("same", "theirs"));
+        };
+        execute("owner", map("large", IndexMapping.newBuilder().setMeta(large)));
+        same.join();
+
+        assertThat(checked.subList(1, checked.size())).containsExactly(List.of("theirs"), List.of("theirs", "mine"));
+    }
+
+    @Test
+    void skipsTheCheckIfNoDefinitionChanges() {
+        execute("", create("a"));
+        execute("", map("a", "field"));
+        checked.clear();
+        execute("", map("a", "field"));
+        execute("", before -> IndexChanges.updateSettings(before, UpdateIndexSettingsCommand.getDefaultInstance(), 1));
         assertThat(checked).isEmpty();
     }
 }

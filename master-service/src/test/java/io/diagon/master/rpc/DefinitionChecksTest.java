@@ -10,7 +10,6 @@ import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
 import io.diagon.master.discovery.Membership;
 import io.diagon.master.index.IndexDefinitions;
-import io.diagon.memory.CurrentUser;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.record.RecordBatch;
@@ -42,7 +41,6 @@ class DefinitionChecksTest {
     private final DefinitionChecks checks = new DefinitionChecks(node ->
             InProcessChannelBuilder.forName(run + node.getId()).directExecutor().build());
     private ClusterState state = ClusterState.UNKNOWN;
-    private Runnable meanwhile = () -> {};
 
     @AfterEach
     void stop() {
@@ -59,7 +57,6 @@ class DefinitionChecksTest {
                     public void checkDefinition(
                             CheckDefinitionRequest request, StreamObserver<CheckDefinitionResponse> observer) {
                         asked.add(id);
-                        meanwhile.run();
                         if (failure != null) {
                             observer.onError(failure);
                             return;
@@ -98,30 +95,6 @@ class DefinitionChecksTest {
         node("b", null);
         checks.check(state, NAMED);
         assertThat(asked).containsExactly("a");
-    }
-
-    @Test
-    void aLargeDefinitionDelaysOnlyItsSender() throws IOException, InterruptedException {
-        node("a", null);
-        Thread same = new Thread(() -> checks.check(state, NAMED));
-        meanwhile = () -> {
-            meanwhile = () -> {};
-            same.start();
-            while (same.isAlive() && same.getState() != Thread.State.TIMED_WAITING) {
-                Thread.onSpinWait();
-            }
-            CurrentUser.run("other", () -> checks.check(state, NAMED));
-            assertThat(asked).hasSize(2);
-        };
-        checks.check(
-                state,
-                new IndexDefinitions.Changed(
-                        DEFINITION.toBuilder()
-                                .putSettings("large", "x".repeat(2 << 20))
-                                .build(),
-                        false));
-        same.join();
-        assertThat(asked).hasSize(3);
     }
 
     @Test

@@ -36,7 +36,8 @@ class ClusterStatisticsTest extends SharedClusterTest {
     void theNamesInAnUnusedParameterDoNotAllReachTheResponse() throws Exception {
         String names = IntStream.range(0, 20_000).mapToObj(n -> "\"f" + n + '"').collect(Collectors.joining(","));
         send("PUT", "/cluttered", """
-                {"settings": {"analysis": {"analyzer": {"a": {"type": "standard", "filter": [%s]}}}}}""".formatted(names));
+                {"settings": {"analysis": {"analyzer": {"a": {
+                  "type": "standard", "filter": [%s]}}}}}""".formatted(names));
         JsonNode filters = rest.get("/_cluster/stats").at("/indices/analysis/built_in_filters");
         send("DELETE", "/cluttered", "");
 
