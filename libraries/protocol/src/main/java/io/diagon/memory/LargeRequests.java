@@ -55,7 +55,9 @@ public final class LargeRequests {
         LargeMessages<Q> messages = new LargeMessages<>(descriptor.getRequestMarshaller());
         Parser<Q> parser = stream -> {
             int size = LargeMessages.size(stream);
-            return size == 0 ? messages.parse(stream) : messages.parse(stream, HeapGuard.newArray(size), (_, _) -> {});
+            return size == 0
+                    ? messages.parse(stream)
+                    : messages.parse(stream, HeapGuard.newArray(size), (bytes, _) -> HeapGuard.awaitRoom(bytes));
         };
         return ServerMethodDefinition.create(
                 descriptor.toBuilder(parser, descriptor.getResponseMarshaller()).build(),

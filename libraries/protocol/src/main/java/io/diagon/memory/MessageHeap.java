@@ -17,6 +17,10 @@ public final class MessageHeap {
 
     private static final int MEMBER_BYTES = 3;
     private static final int LARGE_BYTES = 8 << 10;
+    /** The first byte of U+0100 in UTF-8. */
+    private static final int FIRST_WIDE_LEAD = 0xC4;
+    /** From this size on, the buffers that decode and validate a wide text count too. They have four times its size. */
+    private static final int HUGE_TEXT_BYTES = 1 << 20;
 
     private MessageHeap() {}
 
@@ -61,10 +65,28 @@ public final class MessageHeap {
                 int outer = input.pushLimit(input.readRawVarint32());
                 bytes += objects(field.getMessageType(), input);
                 input.popLimit(outer);
+            } else if (isObject && field != null && field.getType() == FieldDescriptor.Type.STRING) {
+                bytes += widening(input);
             } else {
                 input.skipField(tag);
             }
         }
         return bytes;
+    }
+
+    /** The heap of the next text beyond its encoded size. One character above U+00FF makes all take two bytes. */
+    private static long widening(CodedInputStream input) throws IOException {
+        int length = input.readRawVarint32();
+        long characters = 0;
+        boolean isWide = false;
+        for (int i = 0; i < length; i++) {
+            int next = Byte.toUnsignedInt(input.readRawByte());
+            isWide |= next >= FIRST_WIDE_LEAD;
+            characters += (next & 0xC0) == 0x80 ? 0 : 1;
+        }
+        if (!isWide) {
+            return 0;
+        }
+        return Math.max(0, Character.BYTES * characters - length) + (length < HUGE_TEXT_BYTES ? 0 : 4L * length);
     }
 }

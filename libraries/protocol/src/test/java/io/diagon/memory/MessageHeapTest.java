@@ -1,12 +1,27 @@
 package io.diagon.memory;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.within;
 
 import io.diagon.protocol.cluster.UpdateAliasesCommand;
 import java.util.Collections;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class MessageHeapTest {
+    @ParameterizedTest
+    @CsvSource({"é, 1", "Ā, 2", "語, 2"})
+    void aTextCountsWithTheWidthOfItsCharacters(String last, int width) {
+        int length = 100_000;
+        var action = UpdateAliasesCommand.Action.newBuilder()
+                .setAlias("x".repeat(length) + last)
+                .build();
+
+        assertThat(MessageHeap.of(action) - action.getSerializedSize()).isCloseTo(width * length, within(1000L));
+    }
+
     @Test
     void refusesAHugeMessageWithoutEncodingIt() {
         var action = UpdateAliasesCommand.Action.newBuilder()

@@ -3,6 +3,7 @@ package io.diagon.api;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.util.Collections;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
@@ -45,6 +46,17 @@ class PercolatorTest extends SharedClusterTest {
                 {"query": {"range": {"date": {"gte": "now-1d"}}}}
                 """);
         send("POST", "/p/_refresh", "");
+    }
+
+    @Test
+    void manyQueriesDoNotRepeatALongNameWithoutALimit() throws Exception {
+        String name = "n".repeat(40_000);
+        send("PUT", "/long-name", """
+                {"mappings": {"properties": {
+                  "%s": {"type": "nested", "properties": {"q": {"type": "percolator"}}}}}}""".formatted(name));
+        String queries = String.join(",", Collections.nCopies(100, "{\"q\": {\"match_all\": {}}}"));
+
+        assertBadRequest("PUT", "/long-name/_doc/1", "{\"" + name + "\": [" + queries + "]}", "characters together");
     }
 
     @ParameterizedTest

@@ -367,7 +367,7 @@ public final class BulkExecutor {
                             .orElse(one);
                     one.operation()
                             .getPercolatorQueriesList()
-                            .forEach(query -> memory.add(query.getQuery().size(), "<percolator>"));
+                            .forEach(query -> memory.add(query.getSerializedSize(), "<percolator>"));
                 }
                 crashes.check(one::fingerprint);
                 routed.add(one);

@@ -34,6 +34,9 @@ import java.util.function.Function;
  * replicas, because the engine does not read the query DSL.
  */
 final class PercolatorQueries {
+    /** Each query repeats the name of its field. A replica and a replay decode them all, and cannot refuse. */
+    private static final int MAX_NAME_CHARACTERS = 2_000_000;
+
     private final FieldCatalog fields;
     private final boolean lenientQueryStrings;
     private final RequestBreaker breaker;
@@ -81,6 +84,10 @@ final class PercolatorQueries {
                             ClusterState.UNKNOWN,
                             VectorContext.NONE,
                             lookups.apply(memory)));
+            if (queries.stream().mapToLong(query -> query.getField().length()).sum() > MAX_NAME_CHARACTERS) {
+                throw SearchException.invalid("the names of the fields of a document's percolator queries exceed ["
+                        + MAX_NAME_CHARACTERS + "] characters together");
+            }
         } catch (SearchException invalid) {
             throw new SearchException(Failure.newBuilder()
                     .setCode(ErrorCode.MAPPER_PARSING.number())
