@@ -15,11 +15,19 @@ bool has_skipped_value(const SegmentReader& reader, const std::string& field) {
   return doc != kNoMoreDocs;
 }
 
+// The value of a hidden document must not cover a missing one.
+uint32_t docs_with_value(const SegmentReader& reader, const Column& column) {
+  if (!reader.hides_documents()) return column.docs_with_value;
+  uint32_t count = 0;
+  for (uint32_t doc = 0; doc < column.max_doc; ++doc) count += reader.is_live(doc) && column.has_value(doc) ? 1 : 0;
+  return count;
+}
+
 // A multi-field lacks the documents from before it was mapped.
 bool has_fewer_documents(const SegmentReader& reader, const std::string& field) {
   const InvertedField* parent = reader.inverted(field.substr(0, field.rfind('.')));
   const Column* column = reader.column(field);
-  return parent != nullptr && parent->doc_count > (column == nullptr ? 0 : column->docs_with_value);
+  return parent != nullptr && parent->doc_count > (column == nullptr ? 0 : docs_with_value(reader, *column));
 }
 
 }  // namespace

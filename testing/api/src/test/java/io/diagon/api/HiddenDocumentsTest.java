@@ -101,6 +101,22 @@ class HiddenDocumentsTest extends SecureClusterTest {
                 .isEqualTo(400);
     }
 
+    @Test
+    void theKeywordOfAHiddenDocumentDoesNotCoverAMissingOne() {
+        ADMIN.ok("PUT", "/twin-late", """
+            {"mappings": {"properties": {
+              "t": {"type": "text"}, "hidden": {"type": "keyword"}, "one": {"type": "long"}}}}""");
+        ADMIN.ok("PUT", "/twin-late/_doc/1?refresh", "{\"t\": \"old\"}");
+        ADMIN.ok("PUT", "/twin-late/_mapping", """
+            {"properties": {"t": {"type": "text", "fields": {"keyword": {"type": "keyword"}}}}}""");
+        ADMIN.ok("PUT", "/twin-late/_doc/2?refresh", "{\"t\": \"new\", \"hidden\": \"yes\", \"one\": 1}");
+        ADMIN.ok("POST", "/twin-late/_forcemerge?max_num_segments=1", "");
+        ADMIN.ok("POST", "/twin-late/_refresh", "");
+
+        String query = "{\"query\": \"select t, count(*) from `twin-late` group by t\"}";
+        assertThat(reader.send("POST", "/_plugins/_sql", query).body()).contains("\"old\"");
+    }
+
     private static String answer(String index, String members) {
         HttpResponse<String> response = reader.send(
                 "POST", "/" + index + "/_search?size=0&filter_path=-took", "{" + members.replace('\'', '"') + "}");
