@@ -1,6 +1,7 @@
 #include "query/computed/program.h"
 
 #include "base/also_avx2.h"
+#include "base/cancellation.h"
 #include "base/depth_guard.h"
 #include "mapping/schema.h"
 #include "query/compiler.h"
@@ -188,6 +189,7 @@ const StepValues& Program::evaluate(uint32_t number) {
   Step& step = steps_[number];
   if (step.batch == batch_) return *step.out;
   const DepthGuard guard("the program");
+  CancellationScope::spend(docs_.size());
   const auto [a, b, c] = step.operands;
   switch (step.spec.op()) {
     case v1::Step::CONSTANT: break;

@@ -1,7 +1,7 @@
 package io.diagon.coordinator.api.document;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
+import io.diagon.coordinator.core.search.model.EncodedDocument;
 import io.diagon.dsl.format.FieldValueWriter;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.JsonMembers;
@@ -9,7 +9,6 @@ import io.diagon.dsl.json.RawJson;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.search.FetchedDocument;
-import java.io.UncheckedIOException;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -21,11 +20,7 @@ final class StoredFields {
 
     /** @param fetched an encoded {@link FetchedDocument} */
     static void write(ByteString fetched, JsonGenerator json) {
-        try {
-            new FieldValueWriter(json).write(FetchedDocument.parseFrom(fetched).getFieldsList());
-        } catch (InvalidProtocolBufferException malformed) {
-            throw new UncheckedIOException(malformed);
-        }
+        new FieldValueWriter(json).write(new EncodedDocument(fetched).get().getFieldsList());
     }
 
     /** For a data node of version 1.0, which sends only the source. */
