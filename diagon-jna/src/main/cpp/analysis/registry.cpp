@@ -9,6 +9,8 @@
 namespace diagon {
 namespace {
 
+constexpr uint64_t kAnalyzerBytes = 512;
+
 constexpr uint32_t kPositionIncrementGap = 100;
 
 void close_in_library(uint64_t handle) noexcept {
@@ -74,7 +76,7 @@ const Analyzer* AnalyzerRegistry::lookup(const Key& key) const {
     description = response.description();
   }
   std::lock_guard lock(mutex_);
-  held_.add(bytes);
+  held_.add(bytes + kAnalyzerBytes + 2 * name.ByteSizeLong());  // the key and the analyzer each have the name
   // Another thread may have added the analyzer meanwhile. Its entry stays, because callers hold pointers to it.
   return &analyzers_.try_emplace(key, *this, name, description, std::move(chain)).first->second;
 }

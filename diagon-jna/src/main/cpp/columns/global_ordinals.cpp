@@ -73,6 +73,7 @@ std::shared_ptr<const GlobalOrdinals> RecentOrdinals::build(std::string_view fie
   lock.unlock();
   auto built = std::make_shared<const GlobalOrdinals>(columns, earlier.get());
   lock.lock();
+  if (!fields_.contains(field)) names_.add(field.size());
   fields_.insert_or_assign(std::string(field), Entry{built->owns_terms() ? built : nullptr, 0});
   return built;
 }
@@ -83,6 +84,9 @@ void RecentOrdinals::count_snapshot() {
   std::lock_guard lock(mutex_);
   for (auto& [field, entry] : fields_) ++entry.age;
   std::erase_if(fields_, [](const auto& field) { return field.second.age > kMaxOrdinalsAge; });
+  uint64_t bytes = 0;
+  for (const auto& [field, entry] : fields_) bytes += field.size();
+  names_.set(bytes);
 }
 
 }  // namespace diagon

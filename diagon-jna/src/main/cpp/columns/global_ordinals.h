@@ -69,6 +69,7 @@ class RecentOrdinals {
 
   std::mutex mutex_;
   std::map<std::string, Entry, std::less<>> fields_;
+  TrackedMemory names_{MemoryCategory::kOrdinals};
 };
 
 // The global ordinals of one snapshot, by field. They are built on first use, and kept as long as the snapshot. They
@@ -86,6 +87,7 @@ class GlobalOrdinalsCache {
     auto found = fields_.find(key);
     if (found != fields_.end()) return *found->second;
     auto built = recent_ == nullptr ? std::make_shared<const GlobalOrdinals>(columns) : recent_->build(field, columns);
+    names_.add(field.size());
     return *fields_.emplace(key, std::move(built)).first->second;
   }
 
@@ -96,6 +98,7 @@ class GlobalOrdinalsCache {
   const std::shared_ptr<RecentOrdinals> recent_;
   mutable std::mutex mutex_;
   mutable std::map<Key, std::shared_ptr<const GlobalOrdinals>> fields_;
+  mutable TrackedMemory names_{MemoryCategory::kOrdinals};
 };
 
 }  // namespace diagon

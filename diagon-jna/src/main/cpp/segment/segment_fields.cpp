@@ -113,7 +113,9 @@ void SegmentFields::load_fielddata(const FieldDef& field, const SegmentReader& r
   ColumnInMemory column =
       source != nullptr ? uninvert(*source, field.filter, max_doc_) : metadata_column(mapped, reader);
   const uint64_t bytes = column.bytes();
-  fielddata_->held.add(bytes);
+  constexpr uint64_t kEntryBytes = 1024;
+  // Each filter that the field has ever had keeps an entry, and its name may be larger than its column.
+  fielddata_->held.add(bytes + kEntryBytes + field.name.size() + mapped.size());
   fielddata_->fields.emplace(field.name, std::move(column));
   fielddata_->bytes[mapped] += bytes;
   fielddata_->empty = false;

@@ -15,6 +15,7 @@
 #include "diagon/diagon.h"
 #include "query/automata/wildcard.h"
 #include "query/context.h"
+#include "search/search_fixture.h"
 #include "shard/shard.h"
 #include "store/temporary_directory.h"
 
@@ -147,6 +148,27 @@ TEST_F(MemoryTest, AnOwnerAboveTheWholeLimitGetsNoFurtherDefinition) {
   EXPECT_EQ(diagon_shard_apply_mapping(shards[0], bytes(mapping), length(mapping)), kRefused);
   EXPECT_EQ(diagon_shard_apply_mapping(shards.back(), bytes(mapping), length(mapping)), DIAGON_OK);
   for (diagon_shard shard : shards) diagon_shard_close(shard);
+}
+
+TEST_F(MemoryTest, TheNamesOfCachedFieldsCount) {
+  constexpr size_t kNameBytes = 100'000;
+  SearchFixture fixture(nullptr, [](v1::IndexMapping& mapping) {
+    auto* field = mapping.add_properties();
+    field->set_name(std::string(kNameBytes, 'n'));
+    field->set_type(v1::TEXT);
+    (*field->mutable_other_parameters())["fielddata"] = "true";
+  });
+  const std::string name(kNameBytes, 'n');
+  fixture.index("1", "{\"" + name + "\":\"a\"}");
+  fixture.shard().refresh();
+  const auto snapshot = fixture.shard().snapshot();
+
+  snapshot->segment(0).load_fielddata(*snapshot->schema().find(name));
+  const uint64_t of_fielddata = native_memory::bytes(MemoryCategory::kOrdinals);
+  snapshot->ordinals(name);
+
+  EXPECT_GE(of_fielddata, kNameBytes);
+  EXPECT_GE(native_memory::bytes(MemoryCategory::kOrdinals) - of_fielddata, kNameBytes);
 }
 
 #ifndef DIAGON_SANITIZED
