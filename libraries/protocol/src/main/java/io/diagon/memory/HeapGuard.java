@@ -23,6 +23,8 @@ public final class HeapGuard {
 
     private static final double COLLECT_SHARE = 0.85;
     private static final double REFUSE_SHARE = 0.75;
+    /** The rest of the heap absorbs an error of this size in an estimate. */
+    private static final double ERROR_SHARE = 1 - COLLECT_SHARE;
 
     private static final Duration PAUSE = Duration.ofSeconds(1);
     /** Writes that fill the heap end within about this many pauses. */
@@ -65,7 +67,7 @@ public final class HeapGuard {
     /** Fails with CIRCUIT_BREAKING if the heap has no room for these bytes. Reserves nothing. */
     public static void require(long bytes, String label) {
         HeapGuard guard = ofProcess;
-        if (guard != null && !guard.hasRoom(bytes)) {
+        if (guard != null && !guard.hasRoomForEstimate(bytes)) {
             throw new SearchException(
                     ErrorCode.CIRCUIT_BREAKING,
                     "[parent] Data too large, the heap has no room for [" + label + "] with [" + bytes + "] bytes");
@@ -93,6 +95,11 @@ public final class HeapGuard {
             Uninterruptibles.sleepUninterruptibly(PAUSE);
         }
         return allocate.get();
+    }
+
+    /** The real size may be twice the estimate. So a huge request is refused earlier than an exact one would be. */
+    boolean hasRoomForEstimate(long bytes) {
+        return hasRoom(bytes + Math.max(0, bytes - (long) (ERROR_SHARE * maxBytes)));
     }
 
     /**

@@ -29,6 +29,17 @@ class HeapGuardTest {
     }
 
     @Test
+    void anAdmittedEstimateFitsTwice() {
+        for (live = 0; live < 100; live += 10) {
+            for (int bytes = 1; bytes < 100; bytes++) {
+                if (guard.hasRoomForEstimate(bytes)) {
+                    assertThat(live + 2 * bytes).as("%d beside %d", bytes, live).isLessThanOrEqualTo(100);
+                }
+            }
+        }
+    }
+
+    @Test
     void inAFullHeapOnlyOneCallerWaits() {
         live = 90;
         assertThat(guard.hasRoom(1)).isFalse();
