@@ -34,8 +34,7 @@ record FrontBudget(FairShare movable, FairShare fixed, Supplier<ClusterState> st
     }
 
     /** Administration may copy the whole state, ask each shard, and apply its whole request to each index. */
-    long bytesOfAdministration(long requestBytes) {
-        ClusterState now = state.get();
+    static long bytesOfAdministration(ClusterState now, long requestBytes) {
         long encoded = now.snapshots().getSerializedSize()
                 + now.objects()
                         .all()

@@ -2,6 +2,8 @@ package io.diagon.coordinator.http;
 
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.sun.management.ThreadMXBean;
+import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.tasks.Task;
 import io.diagon.coordinator.core.tasks.TaskRegistry;
 import io.diagon.error.ErrorCode;
@@ -22,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * A request in the process that has its connection. A request that proves large is cancelled and starts again in the
  * worker. A handler may catch the exception that says so, so the state of this scope decides. Thread-safe.
  */
-final class FrontScope extends RequestScope {
+final class FrontScope extends RequestScope implements ClusterStateWatcher.Reader {
     private static final ThreadMXBean COUNTERS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     /** A notification of all waiting requests at each end would cost more. */
     private static final Duration ROOM_CHECK_INTERVAL = Duration.ofMillis(50);
@@ -44,6 +46,9 @@ final class FrontScope extends RequestScope {
         STAYS
     }
 
+    /** @param bytes the most that a state has cost so far */
+    private record Administration(long requestBytes, long version, long bytes) {}
+
     private final long startNanos;
     private final RequestMemory memory;
     private final AtomicReference<State> state = new AtomicReference<>(State.UNLIMITED);
@@ -55,6 +60,7 @@ final class FrontScope extends RequestScope {
     private final FrontBudget budget;
     private volatile FairShare share;
     private volatile long taken;
+    private volatile @Nullable Administration administration;
     private boolean hasEnded;
     private long readingThread;
     private long readingNanos;
@@ -98,7 +104,31 @@ final class FrontScope extends RequestScope {
     }
 
     void spendOnAdministration(long requestBytes) {
-        read(budget.bytesOfAdministration(requestBytes));
+        ClusterState now = budget.state().get();
+        long bytes = FrontBudget.bytesOfAdministration(now, requestBytes);
+        read(bytes);
+        administration = new Administration(requestBytes, now.version(), bytes);
+    }
+
+    /** The state may grow while administration waits. The request then pays the difference, or moves. */
+    @Override
+    public void onRead(ClusterState now) {
+        Administration paid = administration;
+        if (paid == null || paid.version() == now.version() || state.get() != State.MAY_MOVE) {
+            return;
+        }
+        long bytes = Math.max(paid.bytes(), FrontBudget.bytesOfAdministration(now, paid.requestBytes()));
+        administration = new Administration(paid.requestBytes(), now.version(), bytes);
+        if (!trySpend(HEAP_FACTOR * (bytes - paid.bytes()))) {
+            startMove();
+        }
+    }
+
+    @Override
+    public void allowMove() {
+        if (!hasChanged) {
+            state.compareAndSet(State.STAYS, State.MAY_MOVE);
+        }
     }
 
     /** All bytes that this thread has allocated. It is constant on a virtual thread. */
@@ -159,10 +189,7 @@ final class FrontScope extends RequestScope {
     @Override
     public void spend(long steps) {
         if (isInFront()) {
-            long total = spent.addAndGet(steps);
-            if (total > FrontBudget.OF_REQUEST
-                    || (total - taken >= STEP && !tryTakeUpTo(total))
-                    || (total / STEPS_PER_READING != (total - steps) / STEPS_PER_READING && provesCostly())) {
+            if (!trySpend(steps)) {
                 requireWorker();
             }
         } else if (Thread.currentThread().isVirtual() && spent.addAndGet(steps) > FrontBudget.OF_REQUEST) {
@@ -174,6 +201,13 @@ final class FrontScope extends RequestScope {
             // Nothing preempts a virtual thread. After a yield, its carrier would take it again before the others.
             LockSupport.parkNanos(PAUSE_NANOS);
         }
+    }
+
+    private boolean trySpend(long steps) {
+        long total = spent.addAndGet(steps);
+        return total <= FrontBudget.OF_REQUEST
+                && (total - taken < STEP || tryTakeUpTo(total))
+                && (total / STEPS_PER_READING == (total - steps) / STEPS_PER_READING || !provesCostly());
     }
 
     /** Requests that pause are in the heap together. So one that cannot move takes as much as a statistic. */

@@ -112,7 +112,7 @@ final class RestDispatcher {
         private @Nullable Throwable cause;
         private boolean isAudited;
         private Trace trace = Trace.NONE;
-        /** Lets the worker answer; null: the request cannot move. */
+        /** Lets the worker answer if the scope says so; null: there is none, or it has the request already. */
         private @Nullable Runnable move;
         /** Whether the request changes nothing, and the length of its response is still unknown. */
         private boolean mayMoveForResponse;
@@ -233,6 +233,9 @@ final class RestDispatcher {
                 WorkerRequests to, FrontScope front, RestRoute route, BodyDecoder decoder, Target target) {
             var forwarded = new WorkerRequests.Request(
                     request, route.action(), sent, body, target.access(), login.peer(), front.startNanos());
+            boolean isRead = route.action().isRead();
+            boolean changesNothing = isRead || target.method() == RestMethod.GET;
+            move = () -> relay(to, forwarded, changesNothing || route.placement() == Placement.SMALL_WRITE);
             if (!route.placement().isMovable()) {
                 if (body.rest() != null) {
                     throw RequestBodies.tooLong(route.placement().maxBytes());
@@ -246,9 +249,6 @@ final class RestDispatcher {
                 }
                 return decoder.isNeeded();
             }
-            boolean isRead = route.action().isRead();
-            boolean changesNothing = isRead || target.method() == RestMethod.GET;
-            move = () -> relay(to, forwarded, changesNothing || route.placement() == Placement.SMALL_WRITE);
             if (body.rest() == null
                     && !turns.isSlow(login.user())
                     && request.uri().length() <= Placement.MAX_URL_LENGTH

@@ -22,6 +22,7 @@ import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
 import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.AliasMetadata;
+import io.diagon.protocol.cluster.ClusterStateMessage;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
@@ -253,6 +254,26 @@ class FrontScopeTest {
                 }))
                 .hasMessageContaining("too many long requests");
         scopeOf("other", 0).awaitEntry(Placement.STATUS);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1 << 20})
+    void administrationMovesIfTheStateHasGrownMuch(int addedBytes) {
+        ClusterState grown = ClusterState.of(ClusterStateMessage.newBuilder()
+                .setVersion(2)
+                .addIndices(IndexMetadata.newBuilder()
+                        .setName("a")
+                        .setUuid("a")
+                        .setMapping(IndexMapping.newBuilder().setMeta(ByteString.copyFrom(new byte[addedBytes]))))
+                .build());
+        try (var watcher = new ClusterStateWatcher((_, _) -> Optional.of(grown), Duration.ZERO, false)) {
+            assertThat(moves(() -> {
+                        ((FrontScope) RequestScope.current()).spendOnAdministration(0);
+                        watcher.refresh();
+                    }))
+                    .isEqualTo(addedBytes > 0);
+            assertThat(watcher.current().version()).isEqualTo(2);
+        }
     }
 
     private FrontScope scopeOf(String user, int minutesAgo) {

@@ -14,7 +14,7 @@ public class RequestScope {
     protected static final Duration LONG_WAIT = Duration.ofDays(1);
 
     /** The heap of objects for each byte of their encoding. */
-    private static final int HEAP_FACTOR = 32;
+    protected static final int HEAP_FACTOR = 32;
 
     private static final ScopedValue<RequestScope> CURRENT = ScopedValue.newInstance();
 
@@ -51,6 +51,9 @@ public class RequestScope {
 
     /** Precedes open-ended work. In the front of a coordinator it throws, and the request starts again in a worker. */
     public void requireWorker() {}
+
+    /** A request that needs the front calls this when a worker could answer too. It then moves if it proves large. */
+    public void allowMove() {}
 
     /** Like {@link #requireWorker}, but a request that cannot move goes on. The work needs a bound of its own. */
     public final void preferWorker() {

@@ -62,6 +62,24 @@ class WorkerRequestsTest extends SecureClusterTest {
     }
 
     @Test
+    void aLargeResultOfATaskMoves() {
+        String missing = "m".repeat(1_500_000);
+        String lookup = """
+            {"query": {"terms": {"a": {"index": "%s", "id": "1", "path": "a"}}}}""".formatted(missing);
+        String task = "/_tasks/"
+                + ADMIN.ok("POST", "/pages/_delete_by_query?wait_for_completion=false", lookup)
+                        .get("task")
+                        .asString();
+        ADMIN.ok("GET", task + "?wait_for_completion", "");
+
+        assertThat(inWorker("watcher", "GET", task, "")
+                        .at("/error/index")
+                        .asString()
+                        .length())
+                .isEqualTo(missing.length());
+    }
+
+    @Test
     void aSearchWithAnotherBoostForEachIndexMoves() {
         IntStream.range(0, 9).forEach(i -> ADMIN.ok("PUT", "/boosted" + i, ""));
         String boosts = IntStream.range(0, 9)

@@ -19,6 +19,7 @@ import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.Node;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -155,6 +156,7 @@ final class TaskEndpoint implements RestEndpoint {
                 write("task", task, json);
             });
         }
+        RequestScope.current().allowMove(); // a stored result may have any size
         ByteString result = results.find(id, request.memory());
         if (result == null) {
             throw missing(id);

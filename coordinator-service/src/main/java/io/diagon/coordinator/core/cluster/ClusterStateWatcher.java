@@ -40,6 +40,11 @@ public final class ClusterStateWatcher implements AutoCloseable {
         Optional<ClusterState> fetch(ClusterState known, Duration wait) throws IOException, InterruptedException;
     }
 
+    /** The scope of a request whose cost depends on the state. It must not throw. */
+    public interface Reader {
+        void onRead(ClusterState state);
+    }
+
     private final Source source;
     private volatile Duration interval;
     private final boolean longPoll;
@@ -78,7 +83,14 @@ public final class ClusterStateWatcher implements AutoCloseable {
 
     /** Never blocks. {@link ClusterState#UNKNOWN} until the first state arrives. */
     public ClusterState current() {
-        return current;
+        return read(current);
+    }
+
+    private static ClusterState read(ClusterState state) {
+        if (RequestScope.current() instanceof Reader reader) {
+            reader.onRead(state);
+        }
+        return state;
     }
 
     OldDefinitions oldDefinitions() {
@@ -111,7 +123,8 @@ public final class ClusterStateWatcher implements AutoCloseable {
             if (refreshStarted - asked < 0) {
                 refreshStarted = System.nanoTime();
                 LOG.debug("refreshing the cluster state");
-                source.fetch(current(), Duration.ZERO).ifPresent(this::accept);
+                // The listeners work for the node, so the end of a request must not stop them.
+                source.fetch(current(), Duration.ZERO).ifPresent(next -> RequestScope.NONE.run(() -> accept(next)));
             }
         } catch (IOException failure) {
             LOG.debug("refresh of the cluster state failed", failure);
@@ -145,14 +158,14 @@ public final class ClusterStateWatcher implements AutoCloseable {
      */
     public Optional<ClusterState> awaitState(Predicate<ClusterState> condition, Duration limit) {
         long start = System.nanoTime();
-        ClusterState state = awaitOther(null, 0);
+        ClusterState state = read(awaitOther(null, 0));
         while (!condition.test(state)) { // without the lock, because a user chooses how long this takes
             long remaining = limit.toNanos() - (System.nanoTime() - start);
             if (remaining <= 0) {
                 return Optional.empty();
             }
             RequestScope.current().checkWait();
-            state = awaitOther(state, Math.min(remaining, TimeUnit.SECONDS.toNanos(1)));
+            state = read(awaitOther(state, Math.min(remaining, TimeUnit.SECONDS.toNanos(1))));
         }
         return Optional.of(state);
     }

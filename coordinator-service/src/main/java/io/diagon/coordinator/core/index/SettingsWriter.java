@@ -3,6 +3,7 @@ package io.diagon.coordinator.core.index;
 import io.diagon.cluster.Snapshots;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.index.Wildcards;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.IndexDefinition;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.AnalysisComponent;
@@ -110,6 +111,7 @@ public final class SettingsWriter {
     private static void put(SortedMap<String, List<String>> settings, String kind, List<AnalysisComponent> components) {
         for (AnalysisComponent component : components) {
             String prefix = "index.analysis." + kind + '.' + component.getName() + '.';
+            RequestScope.current().spend((long) Character.BYTES * prefix.length() * component.getParametersCount());
             if (!component.getType().isEmpty()) {
                 settings.put(prefix + "type", List.of(component.getType()));
             }

@@ -1,6 +1,7 @@
 package io.diagon.dsl.json;
 
 import com.google.protobuf.ByteString;
+import io.diagon.memory.RequestScope;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -18,6 +19,9 @@ import tools.jackson.core.filter.FilteringGeneratorDelegate;
  * parsed.
  */
 public final class RawJson implements SerializableString {
+    /** A copy of the bytes, and the characters of the longest text. */
+    private static final long DECODED_FACTOR = 3;
+
     private final ByteString bytes;
 
     private RawJson(ByteString bytes) {
@@ -35,6 +39,7 @@ public final class RawJson implements SerializableString {
 
     /** Writes a value token by token, so that a generator that wraps another sees each name and number. */
     public static void copy(JsonGenerator json, ByteString value) {
+        RequestScope.current().spend(DECODED_FACTOR * value.size());
         try (JsonParser parser = DocumentJson.FACTORY.createParser(ObjectReadContext.empty(), value.toByteArray())) {
             parser.nextToken();
             DocumentJson.copy(parser, json);
