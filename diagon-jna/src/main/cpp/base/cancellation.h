@@ -13,8 +13,8 @@ struct Cancelled final : std::bad_alloc {
   const char* what() const noexcept override { return "task cancelled"; }
 };
 
-// Lets code without a Deadline end a cancelled request, or an overdue call on an EventLoop. An AllocationGuard checks
-// it, and so do postings and Scorer::seek. So only a long loop that uses none of them has to.
+// Lets code without a Deadline end a cancelled request, or an overdue call on an EventLoop. Guarded allocations, the
+// decoding of postings blocks and Scorer::seek check for a cancellation. Any other long loop must call check or spend.
 class CancellationScope {
  public:
   // The host sets the flag, which may be null.

@@ -53,12 +53,11 @@ struct PostingsList {
 
   // Decodes a short list into arrays with room for kPostingsBlock values. Returns where the positions begin.
   const uint8_t* unpack_short(uint32_t* docs, uint32_t* freqs) const noexcept;
-  // Decodes the documents of a block. `docs` has room for kPostingsBlock values. This and unpack_positions may throw
-  // Cancelled, so no loop over postings needs a check of its own.
+  // Decodes the documents of a block. `docs` has room for kPostingsBlock values. May throw Cancelled.
   void unpack_docs(uint32_t block, uint32_t* docs) const;
   void unpack_freqs(uint32_t block, uint32_t* freqs) const noexcept;
   uint32_t freq_at(uint32_t block, uint32_t index) const noexcept;
-  // Decodes a block of position deltas. `differences` has room for kPositionBlock values.
+  // Decodes a block of position deltas. `differences` has room for kPositionBlock values. May throw Cancelled.
   void unpack_positions(uint64_t block, uint32_t* differences) const;
   // For a block that is a bit set: the document of its first bit, and its words.
   uint32_t bits_from(uint32_t block) const noexcept { return (base_of(block) + 1) & ~63u; }

@@ -51,8 +51,7 @@ class Scorer {
   uint32_t doc() const noexcept { return doc_; }
   // Moves to the first match >= target (target > doc()), or to kNoMoreDocs.
   virtual uint32_t advance(uint32_t target) = 0;
-  // Like advance, but does not move if doc() is already the target or a later document. Scorers move their clauses
-  // with it, so it checks for a cancellation.
+  // Like advance, but does not move if doc() is already the target or a later document. May throw Cancelled.
   uint32_t seek(uint32_t target) {
     CancellationScope::spend(1);
     return before(target) ? advance(target) : doc_;

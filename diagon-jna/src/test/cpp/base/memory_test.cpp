@@ -1,3 +1,4 @@
+// Over 400 lines, because all these tests share the fixture that resets the limits of the process.
 #include "base/memory.h"
 
 #include <gtest/gtest.h>

@@ -58,7 +58,7 @@ import org.jspecify.annotations.Nullable;
  * may have been executed are retried only if a repetition changes nothing ({@link RoutedItem#isIdempotent}); the others
  * fail, and the user decides.
  *
- * <p>This is one file, because each step can send operations back to an earlier one.
+ * <p>The file has over 400 lines, because each step can send operations back to an earlier one.
  */
 public final class BulkExecutor {
     /**
