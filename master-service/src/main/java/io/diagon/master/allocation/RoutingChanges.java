@@ -1,6 +1,5 @@
 package io.diagon.master.allocation;
 
-import com.google.common.base.Ascii;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.protocol.cluster.InSyncCopies;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -19,8 +18,6 @@ import org.jspecify.annotations.Nullable;
  * recovers like a replica and then replaces the source.
  */
 public final class RoutingChanges {
-    /** A failure may quote a definition, and no limit of the cluster state counts this text. */
-    private static final int MAX_DETAILS_LENGTH = 1000;
 
     private RoutingChanges() {}
 
@@ -112,7 +109,7 @@ public final class RoutingChanges {
                 .clearCreateEmpty()
                 .clearSalvage()
                 .setUnassignedReason(reason)
-                .setUnassignedDetails(Ascii.truncate(details, MAX_DETAILS_LENGTH, "..."))
+                .setUnassignedDetails(details)
                 .setUnassignedMillis(nowMillis);
         // The failures of a started copy were failed relocations. They do not count for its next allocation.
         return copy.getState() == ShardRouting.State.INITIALIZING
