@@ -65,6 +65,7 @@ TEST(CancellationTest, ALenientQueryFailsAtTheLimitOfCpuTime) {
   auto failing = [](ErrorCode code) { return [code]() -> WeightPtr { throw Error(code, ""); }; };
   EXPECT_TRUE(leniently(true, failing(ErrorCode::kIllegalArgument))->matches_nothing());
   EXPECT_THROW(leniently(true, failing(ErrorCode::kCpuLimit)), Error);
+  EXPECT_THROW(leniently(true, failing(ErrorCode::kInternal)), Error);
 }
 
 }  // namespace

@@ -2,6 +2,9 @@
 
 #pragma once
 
+#include <algorithm>
+#include <array>
+
 #include "query/clauses/clauses.h"
 
 namespace diagon {
@@ -95,11 +98,11 @@ auto leniently(bool lenient, F&& make) -> decltype(make()) {
   try {
     return make();
   } catch (const Error& error) {
-    if (!lenient || error.code() == ErrorCode::kCircuitBreaking || error.code() == ErrorCode::kTaskCancelled ||
-        error.code() == ErrorCode::kTooManyClauses || error.code() == ErrorCode::kCorruptIndex ||
-        error.code() == ErrorCode::kScriptHostRequired || error.code() == ErrorCode::kScript ||
-        error.code() == ErrorCode::kIo || error.code() == ErrorCode::kCpuLimit)
-      throw;
+    using enum ErrorCode;
+    constexpr std::array kOfUnsuitableValue{kIllegalArgument, kParsing,      kMapperParsing, kQueryShard,
+                                            kIllegalState,    kNumberFormat, kParse,         kUnsupportedOperation,
+                                            kJsonParse};
+    if (!lenient || std::ranges::count(kOfUnsuitableValue, error.code()) == 0) throw;
     return match_none_weight();
   }
 }
