@@ -17,6 +17,13 @@ class ChainBuilder {
 
   explicit ChainBuilder(const v1::AnalysisSettings& settings) : settings_(settings) {}
 
+  // Names are searched one by one. So the library gets larger settings, under its limit of time.
+  static bool are_few(const v1::AnalysisSettings& all) {
+    constexpr int kMaxComponents = 1000;
+    return all.analyzers_size() + all.normalizers_size() + all.tokenizers_size() + all.token_filters_size() <=
+           kMaxComponents;
+  }
+
   // The definition with this name. Without one, the name is that of a built-in type.
   static Component named(const Components& defined, const std::string& name) {
     if (auto found = std::ranges::find(defined, name, &Component::name); found != defined.end()) return *found;
@@ -136,7 +143,8 @@ class ChainBuilder {
 
 std::optional<NativeChain> NativeChain::of(const v1::AnalyzerName& name, const v1::AnalysisSettings& settings) {
   ChainBuilder builder(settings);
-  const bool is_native = name.shingle_size() <= 1 && name.max_prefix() == 0 && name.collation().empty() &&
+  const bool is_native = ChainBuilder::are_few(settings) && name.shingle_size() <= 1 && name.max_prefix() == 0 &&
+                         name.collation().empty() &&
                          (name.is_normalizer() ? builder.normalizer(builder.named(settings.normalizers(), name.name()))
                                                : builder.analyzer(builder.named(settings.analyzers(), name.name())));
   return is_native ? std::optional(std::move(builder.chain)) : std::nullopt;
@@ -146,9 +154,9 @@ bool NativeChain::supports_all(const v1::AnalysisSettings& settings) {
   auto all = [&](const ChainBuilder::Components& defined, bool (ChainBuilder::*build)(const v1::AnalysisComponent&)) {
     return std::ranges::all_of(defined, [&](const auto& one) { return (ChainBuilder(settings).*build)(one); });
   };
-  return settings.char_filters().empty() && all(settings.tokenizers(), &ChainBuilder::tokenizer) &&
-         all(settings.token_filters(), &ChainBuilder::filter) && all(settings.analyzers(), &ChainBuilder::analyzer) &&
-         all(settings.normalizers(), &ChainBuilder::normalizer);
+  return ChainBuilder::are_few(settings) && settings.char_filters().empty() &&
+         all(settings.tokenizers(), &ChainBuilder::tokenizer) && all(settings.token_filters(), &ChainBuilder::filter) &&
+         all(settings.analyzers(), &ChainBuilder::analyzer) && all(settings.normalizers(), &ChainBuilder::normalizer);
 }
 
 bool NativeChain::analyze(std::string_view text, TokenStream& out) const {

@@ -68,6 +68,17 @@ TEST(AnalyzersTest, NativeChainsAreLimitedAndTakeLinearTime) {
   EXPECT_EQ(texts(*AnalyzerRegistry(settings).analyzer("stems"), std::string(2'000'000, 'y') + "bly").size(), 1u);
 }
 
+TEST(AnalyzersTest, TheLibraryGetsSettingsWithManyComponents) {
+  v1::AnalysisSettings settings;
+  auto add_filters = [&](int count) {
+    for (int i = 0; i < count; ++i) settings.add_token_filters()->set_type("lowercase");
+  };
+  add_filters(100);
+  EXPECT_TRUE(NativeChain::supports_all(settings));
+  add_filters(10'000);
+  EXPECT_FALSE(NativeChain::supports_all(settings));
+}
+
 TEST(TokenGraphTest, IsCutWhereAllPathsMeet) {
   TokenStream tokens;
   auto add = [&](const char* term, uint32_t increment, uint32_t length) {
