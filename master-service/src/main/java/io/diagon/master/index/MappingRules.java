@@ -152,6 +152,7 @@ public final class MappingRules {
                 throw invalid("mapper [" + name + "] cannot be both an indexed and a [derived] field");
             }
         }
+        rules.checkCount(rules.fields.size() + mapping.getDerivedCount());
         long nested = rules.fields.values().stream()
                 .filter(field -> field.getType() == FieldType.NESTED)
                 .count();
@@ -197,7 +198,11 @@ public final class MappingRules {
             put("_parent_join", field); // an index can have only one join field
             field.getRelationsList().forEach(relation -> put(path + '#' + relation.getParent(), field));
         }
-        if (fields.size() > maxFields) {
+        checkCount(fields.size());
+    }
+
+    private void checkCount(int count) {
+        if (count > maxFields) {
             throw invalid("Limit of total fields [" + maxFields + "] has been exceeded");
         }
     }

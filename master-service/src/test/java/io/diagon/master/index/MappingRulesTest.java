@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
+import io.diagon.protocol.mapping.DerivedField;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
@@ -55,6 +56,12 @@ class MappingRulesTest {
         Map<String, String> five = Map.of("index.mapping.total_fields.limit", "5");
         check(five, TITLE, AUTHOR, alias("a", "title"));
         assertThatThrownBy(() -> check(five, TITLE, AUTHOR, alias("a", "title"), alias("b", "title")))
+                .hasMessage("Limit of total fields [5] has been exceeded");
+        IndexMapping derived = IndexMapping.newBuilder()
+                .addAllProperties(List.of(TITLE, AUTHOR, alias("a", "title")))
+                .putDerived("d", DerivedField.getDefaultInstance())
+                .build();
+        assertThatThrownBy(() -> MappingRules.check(derived, five))
                 .hasMessage("Limit of total fields [5] has been exceeded");
     }
 
