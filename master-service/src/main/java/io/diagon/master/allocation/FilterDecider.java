@@ -1,5 +1,6 @@
 package io.diagon.master.allocation;
 
+import com.google.common.collect.Maps;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.AllocationDecision;
 import io.diagon.protocol.cluster.Node;
@@ -16,10 +17,7 @@ import java.util.stream.Stream;
  * attribute of a node against a list of patterns with {@code *}.
  */
 final class FilterDecider extends AllocationDecider {
-    private static final Pattern CLUSTER_FILTER =
-            Pattern.compile("cluster\\.routing\\.allocation\\.(require|include|exclude)\\.(.+)");
-    private static final Pattern INDEX_FILTER =
-            Pattern.compile("index\\.routing\\.allocation\\.(require|include|exclude)\\.(.+)");
+    private static final Pattern FILTER = Pattern.compile("(require|include|exclude)\\.(.+)");
 
     FilterDecider() {
         super("filter");
@@ -36,18 +34,19 @@ final class FilterDecider extends AllocationDecider {
     }
 
     private AllocationDecision matchFilters(AllocationRound round, MutableIndexRouting index, Node node) {
-        return mismatch(round.settings().all(), CLUSTER_FILTER, node)
-                .or(() -> mismatch(index.metadata().getSettingsMap(), INDEX_FILTER, node))
+        return mismatch(round.settings().all(), "cluster.routing.allocation.", node)
+                .or(() -> mismatch(index.metadata().getSettingsMap(), "index.routing.allocation.", node))
                 .map(this::no)
                 .orElseGet(this::yes);
     }
 
     /** The first filter that excludes the node; empty if the node passes all filters. */
-    private static Optional<String> mismatch(Map<String, String> settings, Pattern filter, Node node) {
+    private static Optional<String> mismatch(Map<String, String> settings, String prefix, Node node) {
         boolean included = true;
         String includeMismatch = "";
-        for (Map.Entry<String, String> setting : new TreeMap<>(settings).entrySet()) {
-            var name = filter.matcher(setting.getKey());
+        for (Map.Entry<String, String> setting :
+                new TreeMap<>(Maps.filterKeys(settings, key -> key.startsWith(prefix))).entrySet()) {
+            var name = FILTER.matcher(setting.getKey().substring(prefix.length()));
             if (setting.getValue().isBlank() || !name.matches()) {
                 continue;
             }
