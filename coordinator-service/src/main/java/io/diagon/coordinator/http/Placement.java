@@ -14,7 +14,7 @@ enum Placement {
     FRONT(Placement.MAX_BODY_BYTES, 0),
     /** It needs no role. */
     ACCOUNT(8 << 10, 0),
-    /** It holds little, but may wait for long. */
+    /** It holds little, but may wait for long. Only the reading of a stored task result may move. */
     STATUS(8 << 10, 256 << 10),
     /** It collects the statistics of all shards, or all tasks. */
     STATISTICS(8 << 10, 4 << 20),

@@ -85,13 +85,16 @@ final class CheckedCommands {
 
         /** Throws if no time remains. */
         Duration remaining() {
-            Duration remaining = timeout.minusNanos(System.nanoTime() - startNanos);
-            if (!remaining.isPositive()) {
+            requireTime();
+            return timeout.minusNanos(System.nanoTime() - startNanos);
+        }
+
+        private void requireTime() {
+            if (timeout.compareTo(Duration.ofNanos(System.nanoTime() - startNanos)) <= 0) {
                 throw new SearchException(
                         ErrorCode.PROCESS_CLUSTER_EVENT_TIMEOUT,
                         "failed to process cluster event within [" + timeout + "]");
             }
-            return remaining;
         }
 
         /** Returns null if the command must decide again. */
@@ -126,7 +129,7 @@ final class CheckedCommands {
             neededBytes = (int) Math.min(bytes, HELD_BYTES);
             if (awaitRoom(Duration.ZERO)) {
                 for (IndexDefinitions.Changed changed : unchecked) {
-                    var _ = remaining();
+                    requireTime();
                     CurrentUser.run(user, () -> check.check(state, changed));
                 }
                 checked = definitions;
@@ -138,7 +141,7 @@ final class CheckedCommands {
             if (room == null || neededBytes <= heldBytes) {
                 return true;
             }
-            close(); // two commands that each wait with a part would wait for each other
+            releaseRoom(); // two commands that each wait with a part would wait for each other
             // Other commands add fields meanwhile. Without spare room, this one would lose its turn again and again.
             int bytes = Math.min(2 * neededBytes, HELD_BYTES);
             heldBytes = Uninterruptibles.tryAcquireUninterruptibly(room, bytes, wait) ? bytes : 0;
@@ -147,6 +150,10 @@ final class CheckedCommands {
 
         @Override
         public void close() {
+            releaseRoom();
+        }
+
+        private void releaseRoom() {
             if (room != null) {
                 room.release(heldBytes);
                 heldBytes = 0;
