@@ -326,23 +326,22 @@ final class IndexActions {
         };
     }
 
-    private static List<UpdateAliasesCommand.Action> aliasChanges(Json actions) {
+    static List<UpdateAliasesCommand.Action> aliasChanges(Json actions) {
         List<UpdateAliasesCommand.Action> changes = new ArrayList<>();
         for (Json action : actions.asList()) {
             action.allowOnly("alias action", "add", "remove");
-            action.members()
-                    .forEach((type, body) -> body.find("alias")
-                            .orElseGet(() -> body.required("aliases"))
-                            .asTexts()
-                            .forEach(alias -> changes.add(UpdateAliasesCommand.Action.newBuilder()
-                                    .setType(
-                                            type.equals("add")
-                                                    ? UpdateAliasesCommand.Action.Type.ADD
-                                                    : UpdateAliasesCommand.Action.Type.REMOVE)
-                                    .setAlias(alias)
-                                    .setMetadata(AliasJson.parse(
-                                            body.with("alias", null).with("aliases", null)))
-                                    .build())));
+            action.members().forEach((type, body) -> {
+                Json names = body.find("alias").orElseGet(() -> body.required("aliases"));
+                // All names share one definition.
+                UpdateAliasesCommand.Action.Builder change = UpdateAliasesCommand.Action.newBuilder()
+                        .setType(
+                                type.equals("add")
+                                        ? UpdateAliasesCommand.Action.Type.ADD
+                                        : UpdateAliasesCommand.Action.Type.REMOVE)
+                        .setMetadata(AliasJson.parse(body.without(List.of("alias", "aliases"))));
+                names.asTexts()
+                        .forEach(alias -> changes.add(change.setAlias(alias).build()));
+            });
         }
         return changes;
     }

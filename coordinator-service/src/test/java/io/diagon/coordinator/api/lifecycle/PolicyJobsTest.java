@@ -2,7 +2,9 @@ package io.diagon.coordinator.api.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
+import io.diagon.dsl.json.Json;
 import io.diagon.protocol.cluster.ClusterStateMessage;
 import io.diagon.settings.SettingLevels;
 import java.util.Map;
@@ -16,6 +18,17 @@ class PolicyJobsTest {
         assertThat(SettingLevels.needingVersion11(
                         Map.of(older, "false", "plugins.index_state_management.enabled", "false")))
                 .containsExactly(older);
+    }
+
+    @Test
+    void theNamesOfAnAliasActionShareItsFilter() {
+        Json actions = Json.parse(ByteString.copyFromUtf8("""
+            [{"add": {"aliases": ["a", "b"], "filter": {"term": {"f": 1}}}}]"""));
+
+        var changes = IndexActions.aliasChanges(actions);
+
+        assertThat(changes).extracting(change -> change.getAlias()).containsExactly("a", "b");
+        assertThat(changes.getFirst().getMetadata()).isSameAs(changes.getLast().getMetadata());
     }
 
     @Test

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.common.Value;
 import java.math.BigInteger;
 import java.util.ArrayList;
@@ -437,12 +438,13 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
         return text;
     }
 
-    /** Writes the value as JSON again. */
+    /** Writes the value as JSON again. The request {@linkplain RequestScope#spend spends} the bytes. */
     public ByteString toBytes() {
         ByteString.Output out = ByteString.newOutput();
         try (JsonGenerator generator = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
             writeTo(generator);
         }
+        RequestScope.current().spend(out.size());
         return out.toByteString();
     }
 

@@ -3,6 +3,8 @@ package io.diagon.dsl.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.diagon.memory.RequestScope;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -17,6 +19,22 @@ class JsonTest {
     @ValueSource(strings = {"", "/* \" */"})
     void aLongNameMayRepeatForEachNumber(String comment) {
         assertThat(repeatedBytes("\\\"" + "n".repeat(10_000), comment)).isGreaterThan(5000L * 10_000);
+    }
+
+    @Test
+    void aRequestSpendsEachCopyOfATree() {
+        AtomicLong spent = new AtomicLong();
+        RequestScope counting = new RequestScope() {
+            @Override
+            public void spend(long steps) {
+                spent.addAndGet(steps);
+            }
+        };
+        Json filter = Json.of("f".repeat(1000));
+
+        counting.run(() -> assertThat(filter.toBytes()).isEqualTo(filter.toBytes()));
+
+        assertThat(spent).hasValueGreaterThan(2000);
     }
 
     @Test
