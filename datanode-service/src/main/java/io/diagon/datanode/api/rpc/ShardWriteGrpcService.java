@@ -17,6 +17,7 @@ import io.diagon.protocol.node.ShardBulk;
 import io.diagon.protocol.node.ShardBulkResult;
 import io.diagon.protocol.node.ShardResult;
 import io.diagon.protocol.node.ShardWriteServiceGrpc;
+import io.diagon.protocol.write.PercolatorQuery;
 import io.diagon.protocol.write.WriteOperation;
 import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
@@ -69,7 +70,7 @@ public final class ShardWriteGrpcService extends ShardWriteServiceGrpc.ShardWrit
         try {
             memory.add(
                     request.getShardsList().stream()
-                            .mapToLong(bulk -> PrimaryWriter.heapBytes(bulk) + heapOfUpdates(bulk) + Calls.THREAD_BYTES)
+                            .mapToLong(bulk -> PrimaryWriter.heapBytes(bulk) + heapOfLists(bulk) + Calls.THREAD_BYTES)
                             .sum(),
                     "<bulk>");
         } catch (SearchException refused) {
@@ -92,15 +93,21 @@ public final class ShardWriteGrpcService extends ShardWriteServiceGrpc.ShardWrit
                 : Calls.each(request.getShardsList(), executor, write);
     }
 
-    /** Only updates have lists. Their documents are left out, because the estimate copies its message. */
-    private static long heapOfUpdates(ShardBulk bulk) {
-        return bulk.getOperationsList().stream()
-                .filter(WriteOperation::hasUpdate)
-                .mapToLong(operation -> MessageHeap.of(operation.getUpdate().toBuilder()
+    /** Leaves out the documents of updates, because the estimate copies its message. */
+    private static long heapOfLists(ShardBulk bulk) {
+        long bytes = 0;
+        for (WriteOperation operation : bulk.getOperationsList()) {
+            for (PercolatorQuery query : operation.getPercolatorQueriesList()) {
+                bytes += 3 * MessageHeap.OBJECT_BYTES + query.getField().length(); // the name may be a wide text
+            }
+            if (operation.hasUpdate()) {
+                bytes += MessageHeap.of(operation.getUpdate().toBuilder()
                         .clearPartialDocument()
                         .clearUpsert()
-                        .build()))
-                .sum();
+                        .build());
+            }
+        }
+        return bytes;
     }
 
     @Override
