@@ -256,7 +256,8 @@ public final class Privileges {
             return state;
         }
         Map<Action, ClusterState> views = state.derived().get(this, ConcurrentHashMap::new);
-        return views.computeIfAbsent(
+        return cached(
+                views,
                 action,
                 _ -> state.withOnly(state.indices().values().stream()
                         .filter(index -> permits(action, index))
@@ -281,12 +282,12 @@ public final class Privileges {
                 .asMap();
     }
 
-    /** Computes without the lock of the cache. */
-    private static <T> T cached(Map<IndexMetadata, T> cache, IndexMetadata index, Function<IndexMetadata, T> compute) {
-        T known = cache.get(index);
+    /** Computes without the lock of the cache, because event loops take it. */
+    private static <K, T> T cached(Map<K, T> cache, K key, Function<K, T> compute) {
+        T known = cache.get(key);
         if (known == null) {
-            known = compute.apply(index);
-            cache.put(index, known);
+            known = compute.apply(key);
+            cache.put(key, known);
         }
         return known;
     }
