@@ -182,6 +182,7 @@ class ByQueryTest extends SharedClusterTest {
                 .get("task")
                 .asString();
         await("/_tasks/" + id, "/task/status/batches", "32");
+        assertThat(rest.get("/_tasks/" + id).at("/task/status").has("slices")).isFalse();
         fill("sliced", 500, 600);
 
         String rethrottle = "/_delete_by_query/" + id + "/_rethrottle?requests_per_second=-1&group_by=none";
@@ -190,6 +191,7 @@ class ByQueryTest extends SharedClusterTest {
                         .asInt())
                 .isEqualTo(-1);
         await("/_tasks/" + id, "/response/deleted", "500");
+        assertThat(rest.get("/_tasks/" + id).at("/response/slices")).hasSize(130);
         assertThat(rest.get("/sliced/_count").get("count").asInt()).isEqualTo(100);
         assertThat(rest.post(rethrottle, "")
                         .at("/node_failures/0/caused_by/reason")

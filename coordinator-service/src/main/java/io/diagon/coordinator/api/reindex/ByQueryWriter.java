@@ -13,6 +13,9 @@ import tools.jackson.core.JsonGenerator;
 
 /** Writes the counts and failures of a {@link ByQueryRun}, for its response and for {@code _tasks}. */
 final class ByQueryWriter {
+    /** The front reads the status of each background task once a second, and no user pays for that. */
+    private static final int MAX_SLICES_IN_STATUS = 128;
+
     private final ByQueryRun run;
     private final Set<Outcome> impossible;
 
@@ -29,7 +32,7 @@ final class ByQueryWriter {
     void write(long took, JsonGenerator json) {
         json.writeNumberProperty("took", took);
         json.writeBooleanProperty("timed_out", false); // a search that times out is among the failures
-        writeStatus(json);
+        writeProgress(Integer.MAX_VALUE, json);
         if (run.isCancelled()) {
             json.writeStringProperty("canceled", "by user request");
         }
@@ -38,8 +41,12 @@ final class ByQueryWriter {
 
     /** Writes how far the run is. */
     void writeStatus(JsonGenerator json) {
+        writeProgress(MAX_SLICES_IN_STATUS, json);
+    }
+
+    private void writeProgress(int maxSlices, JsonGenerator json) {
         writeSums(run.progress(), json);
-        if (run.progress().size() > 1) {
+        if (run.progress().size() > 1 && run.progress().size() <= maxSlices) {
             JsonMembers.writeObjects(json, "slices", run.progress(), slice -> writeSlice(slice, json));
         }
     }
