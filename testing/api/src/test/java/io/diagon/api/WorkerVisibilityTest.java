@@ -116,6 +116,19 @@ class WorkerVisibilityTest extends SecureClusterTest {
     }
 
     @Test
+    void theStatisticsLeaveOutAHugePipeline() {
+        ADMIN.ok(
+                "PUT",
+                "/_ingest/pipeline/huge",
+                "{\"processors\": [" + "{\"drop\": {}},".repeat(5000) + "{\"drop\": {}}]}");
+        ADMIN.ok("POST", "/seen/_doc?pipeline=huge", "{}");
+
+        assertThat(stat("/_nodes/stats", "/ingest/pipelines/huge/count")).isZero();
+        assertThat(stat("/_nodes/stats", "/ingest/pipelines/seen/count")).isEqualTo(3);
+        ADMIN.ok("DELETE", "/_ingest/pipeline/huge", "");
+    }
+
+    @Test
     void progressAndCountersOutliveTheWorker() {
         String cancelled = startSlowUpdate();
         ADMIN.ok("POST", cancelled + "/_cancel?wait_for_completion=true", "");

@@ -18,6 +18,7 @@ import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.SearchException;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.shard.JvmAndHost;
 import io.diagon.protocol.shard.ShardStats;
@@ -102,7 +103,8 @@ final class ClusterStatsEndpoint implements RestEndpoint {
                 : stats.within(timeout).ofProcesses(nodes);
         Map<Node, JvmAndHost> hosts = new HashMap<>(CoordinatorHosts.collect(peers, nodes, stats.ownId(), timeout));
         collected.nodes().forEach((node, own) -> hosts.put(node, own.getHost()));
-        List<Json> ingest = isWanted.test("ingest") ? ingestStats(hosts.keySet(), timeout) : List.of();
+        List<Json> ingest =
+                isWanted.test("ingest") ? ingestStats(hosts.keySet(), timeout, request.memory()) : List.of();
         ClusterHealth health =
                 ClusterHealth.of(state, List.copyOf(state.indices().values()));
         return RestResponse.object(json -> {
@@ -125,9 +127,9 @@ final class ClusterStatsEndpoint implements RestEndpoint {
     }
 
     /** The entries of {@code _nodes/stats/ingest} of the coordinators among the nodes. */
-    private List<Json> ingestStats(Set<Node> nodes, Duration timeout) {
+    private List<Json> ingestStats(Set<Node> nodes, Duration timeout, MemoryAccount memory) {
         List<Json> entries = new ArrayList<>();
-        peers.entries(nodes, stats.ownId(), "stats/ingest", timeout)
+        peers.entries(nodes, stats.ownId(), "stats/ingest", timeout, memory)
                 .values()
                 .forEach(entry -> entry.ifPresent(entries::add));
         if (nodes.stream().anyMatch(node -> node.getId().equals(stats.ownId()))) {

@@ -114,7 +114,8 @@ final class NodesEndpoint implements RestEndpoint {
                 stats.ownId(),
                 "stats/%s/%s?level=%s&human=%s"
                         .formatted(inPath(metrics), inPath(selection.metrics()), level, selection.human()),
-                TimeoutParameters.statistics(request));
+                TimeoutParameters.statistics(request),
+                request.memory());
         Map<Node, SearchStats> searchStats = isWanted.test("search_backpressure")
                 ? searches.collect(collected.nodes().keySet())
                 : Map.of();

@@ -141,7 +141,8 @@ final class NodesInfoEndpoint implements RestEndpoint {
                 stats.ownId(),
                 String.join(",", sections) + "?flat_settings=" + flat + "&human="
                         + request.get(GlobalParameters.HUMAN, false),
-                TimeoutParameters.statistics(request));
+                TimeoutParameters.statistics(request),
+                request.memory());
         return RestResponse.object(json -> {
             NodeWriter.writeHeader(state, nodes.size(), 0, json);
             NodeWriter.writeEntries(nodes, ofPeers, json, node -> {

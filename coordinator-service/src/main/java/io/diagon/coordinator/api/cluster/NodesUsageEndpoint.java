@@ -69,7 +69,11 @@ final class NodesUsageEndpoint implements RestEndpoint {
                 stats.within(TimeoutParameters.statistics(request)).ofProcesses(nodes);
         long now = System.currentTimeMillis();
         Map<Node, Optional<Json>> ofPeers = peers.entries(
-                nodes, stats.ownId(), "usage/" + NodesEndpoint.inPath(metrics), TimeoutParameters.statistics(request));
+                nodes,
+                stats.ownId(),
+                "usage/" + NodesEndpoint.inPath(metrics),
+                TimeoutParameters.statistics(request),
+                request.memory());
         List<Node> answered = NodeWriter.answered(nodes, collected, ofPeers);
         return RestResponse.object(json -> {
             NodeWriter.writeHeader(state, nodes.size(), nodes.size() - answered.size(), json);

@@ -2,13 +2,11 @@ package io.diagon.coordinator.api.ingest;
 
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
-import io.diagon.coordinator.core.cluster.CoordinatorClient;
 import io.diagon.coordinator.core.search.pipeline.SearchPipelines;
 import io.diagon.coordinator.core.worker.NodeProcesses;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.ingest.IngestPipelines;
-import io.diagon.memory.MemoryAccount;
 import io.diagon.memory.ThreadPoolStats;
 import io.diagon.protocol.cluster.StoredCode;
 import io.diagon.script.ScriptThreads;
@@ -60,7 +58,7 @@ public final class PipelineStats {
             members.accept(json.writeStartObject());
             json.writeEndObject();
         });
-        return Json.parse(ByteString.copyFrom(text), MemoryAccount.upTo(CoordinatorClient.MAX_TREE_BYTES));
+        return Json.parse(ByteString.copyFrom(text));
     }
 
     /** An object with the member {@code ingest} of the node stats. */

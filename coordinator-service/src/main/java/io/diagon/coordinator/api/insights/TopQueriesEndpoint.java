@@ -90,14 +90,9 @@ final class TopQueriesEndpoint implements RestEndpoint {
                 own.forEach(entry -> found.add(Json.parse(
                         ByteString.copyFrom(RawJson.bytes(json -> write(entry, isVerbose, json))), request.memory())));
             } else if (node.getRolesList().contains(NodeRole.COORDINATOR)) {
-                Optional.ofNullable(coordinators.ask(node, "GET", forwarded))
+                Optional.ofNullable(coordinators.ask(node, "GET", forwarded, request.memory()))
                         .flatMap(answer -> answer.find("top_queries"))
-                        .ifPresentOrElse(
-                                others -> {
-                                    request.memory().add(2L * others.toBytes().size(), "<top_queries>");
-                                    found.addAll(others.elements());
-                                },
-                                () -> silent.add(node.getName()));
+                        .ifPresentOrElse(others -> found.addAll(others.elements()), () -> silent.add(node.getName()));
             }
         }
         request.find(ID)

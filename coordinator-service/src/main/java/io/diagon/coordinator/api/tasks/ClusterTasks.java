@@ -17,6 +17,8 @@ import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
+import io.diagon.memory.RequestBreaker;
+import io.diagon.memory.RequestMemory;
 import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
@@ -59,8 +61,15 @@ public final class ClusterTasks {
     private final NodeTasks tasks;
     private final StatsCollector stats;
     private final CoordinatorClient peers;
+    private final RequestBreaker breaker;
 
-    ClusterTasks(ClusterStateWatcher watcher, NodeTasks tasks, StatsCollector stats, CoordinatorClient peers) {
+    ClusterTasks(
+            ClusterStateWatcher watcher,
+            NodeTasks tasks,
+            StatsCollector stats,
+            CoordinatorClient peers,
+            RequestBreaker breaker) {
+        this.breaker = breaker;
         this.peers = peers;
         this.stats = stats;
         this.watcher = watcher;
@@ -134,7 +143,8 @@ public final class ClusterTasks {
         String query = "?nodes=_local&detailed=" + request.get(DETAILED, false)
                 + "&parent_task_id=" + encoded(request.get(PARENT_TASK_ID, "")) + "&actions="
                 + encoded(String.join(",", request.list(ACTIONS)));
-        return tasksOf(peers.ask(node, cancels ? "POST" : "GET", (cancels ? "/_tasks/_cancel" : "/_tasks") + query));
+        return tasksOf(peers.ask(
+                node, cancels ? "POST" : "GET", (cancels ? "/_tasks/_cancel" : "/_tasks") + query, request.memory()));
     }
 
     private static String encoded(String parameter) {
@@ -196,10 +206,12 @@ public final class ClusterTasks {
                     .map(task -> NodeTasks.describe(task, true))
                     .orElse(null);
         }
-        return node == null
-                ? null
-                : tasksOf(peers.ask(node, "GET", "/_tasks?nodes=_local&detailed=true"))
-                        .get(id);
+        try (RequestMemory memory = breaker.open()) { // a request that waits asks again and again
+            return node == null
+                    ? null
+                    : tasksOf(peers.ask(node, "GET", "/_tasks?nodes=_local&detailed=true", memory))
+                            .get(id);
+        }
     }
 
     /** Cancels a running task, if the request selects it. Returns its description; null if it has ended. */
@@ -219,7 +231,7 @@ public final class ClusterTasks {
         }
         Node node = nodeOf(id);
         if (running != null && node != null) {
-            peers.ask(node, "POST", "/_tasks/" + id + "/_cancel");
+            peers.ask(node, "POST", "/_tasks/" + id + "/_cancel", request.memory());
         }
         return running;
     }
@@ -233,7 +245,10 @@ public final class ClusterTasks {
         Node node = nodeOf(id);
         if (node != null && node.getRolesList().contains(NodeRole.COORDINATOR)) {
             Json answer = peers.ask(
-                    node, "POST", "/_reindex/" + encoded(id) + "/_rethrottle?requests_per_second=" + perSecond);
+                    node,
+                    "POST",
+                    "/_reindex/" + encoded(id) + "/_rethrottle?requests_per_second=" + perSecond,
+                    MemoryAccount.ofScope());
             if (answer == null) {
                 throw new SearchException(
                         ErrorCode.NODE_NOT_CONNECTED, "coordinator does not answer [" + node.getName() + "]");

@@ -4,7 +4,6 @@ import com.google.common.base.Ascii;
 import com.google.common.collect.Maps;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
-import io.diagon.coordinator.core.cluster.CoordinatorClient;
 import io.diagon.coordinator.core.tasks.Task;
 import io.diagon.coordinator.core.tasks.TaskRegistry;
 import io.diagon.coordinator.core.worker.NodeProcesses;
@@ -83,7 +82,7 @@ final class NodeTasks {
 
         // A task also runs while its worker is late, or its failure is not stored yet.
         followed.forEach((id, last) -> {
-            Json task = found.containsKey(id) || !command.selectsId(id) ? null : parse(last);
+            Json task = found.containsKey(id) || !command.selectsId(id) ? null : Json.parse(last);
             if (task != null && command.selects("", task.required("action").asText())) {
                 if (!command.changes()) {
                     found.put(id, command.isDetailed() ? task : task.without(List.of("description", "resource_stats")));
@@ -132,11 +131,7 @@ final class NodeTasks {
     }
 
     static Json describe(Task task, boolean isDetailed) {
-        return parse(ByteString.copyFrom(RawJson.bytes(json -> task.write(isDetailed, json))));
-    }
-
-    private static Json parse(ByteString task) {
-        return Json.parse(task, MemoryAccount.upTo(CoordinatorClient.MAX_TREE_BYTES));
+        return Json.parse(ByteString.copyFrom(RawJson.bytes(json -> task.write(isDetailed, json))));
     }
 
     /** Precedes the work of a background task. */

@@ -2,6 +2,7 @@ package io.diagon.coordinator.core.admin;
 
 import io.diagon.coordinator.core.cluster.CoordinatorClient;
 import io.diagon.dsl.json.Json;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.shard.JvmAndHost;
 import java.time.Duration;
@@ -20,9 +21,10 @@ public final class CoordinatorHosts {
     public static Map<Node, JvmAndHost> collect(
             CoordinatorClient peers, Collection<Node> nodes, String ownId, Duration timeout) {
         Map<Node, JvmAndHost> hosts = new HashMap<>();
-        peers.entries(nodes, ownId, "stats/" + METRICS, timeout)
+        MemoryAccount memory = MemoryAccount.ofScope(); // no user can make these answers grow
+        peers.entries(nodes, ownId, "stats/" + METRICS, timeout, memory)
                 .forEach((node, entry) -> entry.ifPresent(stats -> hosts.put(node, host(stats))));
-        peers.entries(hosts.keySet(), ownId, METRICS, timeout)
+        peers.entries(hosts.keySet(), ownId, METRICS, timeout, memory)
                 .forEach((node, entry) ->
                         entry.ifPresent(info -> hosts.computeIfPresent(node, (_, host) -> withVersions(host, info))));
         return hosts;

@@ -10,6 +10,7 @@ import io.diagon.coordinator.core.cluster.NodeResolver;
 import io.diagon.dsl.json.Json;
 import io.diagon.memory.CurrentUser;
 import io.diagon.memory.Ledger;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.memory.Sender;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
@@ -81,7 +82,8 @@ public final class WorkloadStats {
     }
 
     private Optional<Json> ofPeer(Node node, boolean withUsers) {
-        return Optional.ofNullable(peers.ask(node, "GET", "/_wlm/_local/stats?users=" + withUsers))
+        return Optional.ofNullable(
+                        peers.ask(node, "GET", "/_wlm/_local/stats?users=" + withUsers, MemoryAccount.ofScope()))
                 .flatMap(answer -> answer.find(node.getId()))
                 .flatMap(entry -> entry.find(WorkloadGroup.KIND));
     }

@@ -39,6 +39,9 @@ final class MessageJson {
     }
 
     static <T> T add(Object older, T newer, Class<T> type) {
+        if (older instanceof Json one && newer instanceof Json other) {
+            return type.cast(Sums.add(one, other)); // shares the branches of both trees
+        }
         return read(write(Sums.add(read(write(older), Json.class), read(write(newer), Json.class))), type);
     }
 

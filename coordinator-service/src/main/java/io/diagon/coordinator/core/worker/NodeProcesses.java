@@ -137,7 +137,8 @@ public final class NodeProcesses implements AutoCloseable {
             }
             last.putAll(answers);
             List<WorkerProcess> running = workers();
-            last.forEach((worker, answer) -> ofEnded = running.contains(worker) ? ofEnded : Sums.add(ofEnded, answer));
+            last.forEach(
+                    (worker, answer) -> ofEnded = running.contains(worker) ? ofEnded : Sums.addWithin(ofEnded, answer));
             last.keySet().retainAll(running);
             ofEnded = Sums.retain(ofEnded, List.of(), outlivesWorker);
             return last.values().stream().reduce(ofEnded, Sums::add);

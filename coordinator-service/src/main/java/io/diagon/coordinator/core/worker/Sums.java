@@ -11,7 +11,16 @@ import java.util.function.Predicate;
 
 /** Adds statistics as trees of JSON. */
 final class Sums {
+    private static final int MAX_KEPT_BYTES = 512 << 10;
+
     private Sums() {}
+
+    /** For a sum that is kept: each addend may bring new names. A large sum starts again, as after a restart. */
+    static Json addWithin(Json older, Json newer) {
+        Json sum = add(older, newer);
+        int bytes = sum.toBytes().size();
+        return bytes <= MAX_KEPT_BYTES || bytes <= 2 * newer.toBytes().size() ? sum : newer;
+    }
 
     /** Adds the numbers with the same path. Of texts, and of lists with different entries, the newer one counts. */
     static Json add(Json older, Json newer) {
