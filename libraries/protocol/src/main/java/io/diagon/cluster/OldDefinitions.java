@@ -19,6 +19,9 @@ import java.util.stream.Stream;
  * changes wait for room. Thread-safe.
  */
 public final class OldDefinitions {
+    /** The owner of the old versions of the repositories and their operations. */
+    public static final String SNAPSHOTS = "snapshots";
+
     /** A collection is followed by a pause of so many times its duration. */
     private static final int PAUSE_FACTOR = 20;
 
@@ -67,7 +70,7 @@ public final class OldDefinitions {
                             next.objects().replacedBy(object).map(StoredObject::value).stream()
                                     .toList()));
         }
-        add(FairShare.NO_USER, List.of(last.snapshots()), List.of(next.snapshots()));
+        add(SNAPSHOTS, List.of(last.snapshots()), List.of(next.snapshots()));
         if (next.history() != last.history()) {
             last.history().release();
         }

@@ -2,6 +2,7 @@ package io.diagon.master.rpc;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.Incarnations;
+import io.diagon.cluster.OldDefinitions;
 import io.diagon.cluster.StoredObject;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.GrpcFailures;
@@ -99,7 +100,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
 
     private static final long MAX_WAIT_MILLIS = 60_000;
 
-    /** Recoveries, snapshots and splits that have begun have to go on in a state that is too large. */
+    /** Recoveries and splits that have begun have to go on in a state that is too large. */
     private static final Set<ClusterCommand.KindCase> UNLIMITED = EnumSet.of(
             ClusterCommand.KindCase.SHARDS_STARTED,
             ClusterCommand.KindCase.SHARD_FAILED,
@@ -107,8 +108,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
             ClusterCommand.KindCase.NODE_SHUTDOWN,
             ClusterCommand.KindCase.REPORT_UPLOADS,
             ClusterCommand.KindCase.REPORT_SPLIT,
-            ClusterCommand.KindCase.ADVANCE_INDEX,
-            ClusterCommand.KindCase.REPORT_OPERATION);
+            ClusterCommand.KindCase.ADVANCE_INDEX);
 
     private final UserDecisions decisions = new UserDecisions(Duration.ofSeconds(5));
     /** Explanations and dry runs compute on this thread, so the carriers stay free for heartbeats. */
@@ -267,6 +267,9 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
                 (decider, timeout) -> CurrentUser.call(waiting, () -> queue.execute(source, decider, timeout));
         Function<Decider, ClusterState> executor = decider -> checked.execute(user, inQueue, decider, COMMAND_TIMEOUT);
         Decider decider = user.isEmpty() ? decider(command) : decisions.limited(user, decider(command));
+        if (command.hasReportOperation()) {
+            return users.execute(OldDefinitions.SNAPSHOTS, command, decider, executor);
+        }
         if (UNLIMITED.contains(command.getKindCase())) {
             return executor.apply(decider);
         }

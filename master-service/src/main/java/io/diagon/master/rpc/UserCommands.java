@@ -3,8 +3,10 @@ package io.diagon.master.rpc;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.Message;
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.OldDefinitions;
 import io.diagon.cluster.StateSize;
 import io.diagon.cluster.StoredObject;
+import io.diagon.cluster.Uploads;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.master.index.StateLimits;
@@ -118,11 +120,17 @@ final class UserCommands {
                         + "smaller indices at a time, bytes [" + Math.max(heap, encoded) + "]");
             }
             bytes = Map.of();
-            hasRoom = written.isEmpty() || limits.hasRoom(state, written, old());
+            long ofSnapshots = copyOfSnapshots(state, decision);
+            hasRoom = (written.isEmpty() || limits.hasRoom(state, written, old()))
+                    && (ofSnapshots <= CALL_BYTES
+                            || old().getOrDefault(OldDefinitions.SNAPSHOTS, 0L) <= heapBytes / 12);
             if (!hasRoom) {
                 return Decision.NOTHING;
             }
             replaced.forEach((owner, size) -> written.merge(owner, size, Math::max));
+            if (ofSnapshots > CALL_BYTES) {
+                written.put(OldDefinitions.SNAPSHOTS, ofSnapshots);
+            }
             bytes = written;
             return decision;
         }
@@ -132,6 +140,26 @@ final class UserCommands {
             unreported.forEach(other -> other.bytes.forEach((owner, size) -> old.merge(owner, size, Long::sum)));
             return old;
         }
+    }
+
+    /**
+     * The heap of the copy of all repositories and operations that the decision makes on each node. Its size never
+     * refuses it, because a snapshot that has begun must end.
+     */
+    private static long copyOfSnapshots(ClusterState state, Decision decision) {
+        long bytes = 0;
+        for (ClusterRecord record : decision.records()) {
+            if (record.hasSnapshotsPut()) {
+                bytes = StateSize.heapOf(record.getSnapshotsPut());
+            } else if (state.indexByUuid(record.getIndexRemoved())
+                    .filter(Uploads::isEnabled)
+                    .isPresent()) {
+                bytes = Math.max(
+                        bytes,
+                        (long) MessageHeap.OBJECT_BYTES * state.snapshots().getTombstonesCount());
+            }
+        }
+        return bytes;
     }
 
     /** A version of an index or of a stored object. */

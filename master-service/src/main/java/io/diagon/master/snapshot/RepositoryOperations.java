@@ -5,6 +5,7 @@ import io.diagon.cluster.FeatureLevels;
 import io.diagon.cluster.Incarnations;
 import io.diagon.cluster.ShardKey;
 import io.diagon.cluster.Snapshots;
+import io.diagon.cluster.StateSize;
 import io.diagon.cluster.Uploads;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -39,6 +40,8 @@ import java.util.stream.Stream;
  */
 public final class RepositoryOperations {
     private static final int MAX_OPERATIONS = 100;
+    /** Above this heap of the queue, only deletions may join it. Each change of an operation copies them all. */
+    private static final long MAX_QUEUE_BYTES = 4 << 20;
 
     /** The owner of an index chooses its delay, and the snapshots of all users wait meanwhile. */
     private static final Duration MAX_DELAY_OF_INDEX = Duration.ofMinutes(5);
@@ -60,6 +63,13 @@ public final class RepositoryOperations {
         if (known.getOperationsCount() >= MAX_OPERATIONS) {
             throw new SearchException(
                     ErrorCode.REJECTED_EXECUTION, "too many operations on repositories [" + MAX_OPERATIONS + "]");
+        }
+        long queued =
+                known.getOperationsList().stream().mapToLong(StateSize::heapOf).sum();
+        if (queued > MAX_QUEUE_BYTES && (operation.hasCreate() || operation.hasClone())) {
+            throw new SearchException(
+                    ErrorCode.REJECTED_EXECUTION,
+                    "the waiting snapshots have too many indices, bytes [" + queued + "]");
         }
         SnapshotState.Builder next = known.toBuilder();
         RepositoryOperation.Builder added = operation.toBuilder();

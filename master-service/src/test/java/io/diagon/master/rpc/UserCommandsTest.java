@@ -5,13 +5,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.OldDefinitions;
 import io.diagon.master.index.StateLimits;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.record.ClusterRecord;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class UserCommandsTest {
@@ -45,6 +48,25 @@ class UserCommandsTest {
         execute("bob", Decision.of(Decision.put(index("bob", 20_000))));
         execute("ann", Decision.of(Decision.remove(index("ann", 10))));
         assertThat(state.indices()).containsOnlyKeys("bob");
+    }
+
+    private static Decision snapshotOf(int indices) {
+        ClusterRecord.Builder record = ClusterRecord.newBuilder();
+        var snapshot = record.getSnapshotsPutBuilder()
+                .addOperationsBuilder()
+                .getCreateBuilder()
+                .getSnapshotBuilder();
+        IntStream.range(0, indices).forEach(i -> snapshot.addIndicesBuilder().setName("index" + i));
+        return Decision.of(record.build());
+    }
+
+    @Test
+    void oldVersionsOfSnapshotsStopOnlyTheirLargeChanges() {
+        execute("ann", snapshotOf(10_000));
+        old.put(OldDefinitions.SNAPSHOTS, HEAP / 10L);
+
+        assertThatThrownBy(() -> execute("bob", snapshotOf(1000))).hasMessageContaining("earlier versions");
+        execute("bob", snapshotOf(10));
     }
 
     @Test
