@@ -106,9 +106,9 @@ public final class MasterClient implements AutoCloseable {
         CommandResponse answer;
         try (RequestMemory memory = leader.commandMemory()) {
             if (command.hasRestore()) {
+                boolean isHuge = Integer.toUnsignedLong(command.getSerializedSize()) > RESTORE_BYTES;
                 memory.add(
-                        Math.min(Integer.toUnsignedLong(command.getSerializedSize()), RESTORE_BYTES),
-                        "<cluster_command>");
+                        isHuge ? RESTORE_BYTES : Math.min(MessageHeap.of(command), RESTORE_BYTES), "<cluster_command>");
             } else {
                 MessageHeap.charge(command, memory, "<cluster_command>");
                 checkDepth(command, 1);
