@@ -70,6 +70,7 @@ final class PercolatorQueries {
     /** Returns the operation with the queries of its source. */
     WriteOperation parse(WriteOperation operation) {
         List<PercolatorQuery> queries = new ArrayList<>();
+        RequestScope.current().spend(Json.repeatedBytes(operation.getSource()));
         try (RequestMemory memory = breaker.open()) {
             Json source = Json.parse(operation.getSource(), memory);
             addAll(
