@@ -1,6 +1,7 @@
 package io.diagon.coordinator.http;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.protobuf.MessageLite;
 import com.sun.management.ThreadMXBean;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
@@ -9,6 +10,7 @@ import io.diagon.coordinator.core.tasks.TaskRegistry;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.FairShare;
+import io.diagon.memory.LongWork;
 import io.diagon.memory.RequestMemory;
 import io.diagon.memory.RequestScope;
 import io.diagon.worker.CancelReason;
@@ -36,7 +38,10 @@ final class FrontScope extends RequestScope implements ClusterStateWatcher.Reade
     /** A virtual thread has no clock of CPU time. More time between two readings may be a wait, or a class loading. */
     private static final long MAX_NANOS_OF_READING = Duration.ofMillis(20).toNanos();
 
+    private static final LongWork LONG_WORK = new LongWork();
     private static final long PAUSE_NANOS = Duration.ofMillis(1).toNanos();
+    /** More time between two pauses may include a wait. */
+    private static final long MAX_TURN_NANOS = Duration.ofMillis(200).toNanos();
 
     private enum State {
         /** The coordinator has no worker, or the request has no route yet. */
@@ -61,6 +66,11 @@ final class FrontScope extends RequestScope implements ClusterStateWatcher.Reade
     private volatile FairShare share;
     private volatile long taken;
     private volatile @Nullable Administration administration;
+    /** Null before the first pause, and after a wait. */
+    private volatile @Nullable Long resumedNanos;
+
+    private long responseBytes;
+    private long paidResponseBytes;
     private boolean hasEnded;
     private long readingThread;
     private long readingNanos;
@@ -195,12 +205,39 @@ final class FrontScope extends RequestScope implements ClusterStateWatcher.Reade
         } else if (Thread.currentThread().isVirtual() && spent.addAndGet(steps) > FrontBudget.OF_REQUEST) {
             spent.set(0);
             if (state.get() == State.STAYS) {
-                checkWait();
+                checkClientAndDeadline();
                 requireRoomForLongWork();
+                awaitTurn();
+            } else {
+                // Without workers the process trusts its user. After a yield, the carrier would take this thread again.
+                LockSupport.parkNanos(PAUSE_NANOS);
             }
-            // Nothing preempts a virtual thread. After a yield, its carrier would take it again before the others.
-            LockSupport.parkNanos(PAUSE_NANOS);
         }
+    }
+
+    private void awaitTurn() {
+        Long resumed = resumedNanos;
+        long took = resumed == null ? 0 : System.nanoTime() - resumed;
+        LONG_WORK.awaitTurn(Duration.ofNanos(Math.clamp(took, PAUSE_NANOS, MAX_TURN_NANOS)));
+        resumedNanos = System.nanoTime();
+    }
+
+    /** A request that cannot move pays for what its entry does not cover. One that polls pays for one round. */
+    @Override
+    public void onResponse(MessageLite response) {
+        if (share.equals(budget.fixed()) && !isInFront()) {
+            long unpaid = addResponse((long) RESPONSE_FACTOR * response.getSerializedSize());
+            if (unpaid > 0) {
+                memory.add(unpaid, "<node_response>");
+            }
+        }
+    }
+
+    private synchronized long addResponse(long bytes) {
+        responseBytes += bytes;
+        long unpaid = responseBytes - taken - paidResponseBytes;
+        paidResponseBytes += Math.max(0, unpaid);
+        return unpaid;
     }
 
     private boolean trySpend(long steps) {
@@ -287,7 +324,15 @@ final class FrontScope extends RequestScope implements ClusterStateWatcher.Reade
         checkCancelled();
         if (state.get() == State.STAYS) {
             spent.set(0); // the short steps of a long wait are no long work
+            resumedNanos = null;
+            synchronized (this) {
+                responseBytes = 0;
+            }
         }
+        checkClientAndDeadline();
+    }
+
+    private void checkClientAndDeadline() {
         if (isAbandoned && !hasChanged) {
             throw CancelReason.DISCONNECT.toException();
         }

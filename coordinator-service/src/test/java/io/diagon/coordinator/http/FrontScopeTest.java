@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.api.lifecycle.Schedule;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.coordinator.core.index.IndexResolver;
@@ -288,6 +289,37 @@ class FrontScopeTest {
                 Json.parse(ByteString.copyFromUtf8(body.replace('\'', '"'))),
                 SearchBodyParser.defaults(0),
                 new QueryContext(new FieldCatalog(List::of), 0));
+    }
+
+    @Test
+    void aRequestThatCannotMovePaysForOneRoundOfResponses() {
+        RequestMemory memory = new RequestBreaker(() -> 10 << 20).open();
+        FrontScope scope = new FrontScope(System.nanoTime(), memory, budget);
+        scope.awaitEntry(Placement.STATUS);
+        IndexMapping response = IndexMapping.newBuilder()
+                .setMeta(ByteString.copyFrom(new byte[1 << 20]))
+                .build();
+
+        for (int round = 0; round < 3; round++) {
+            scope.checkWait();
+            scope.onResponse(response);
+        }
+
+        assertThatThrownBy(() -> scope.onResponse(response)).hasMessageContaining("Data too large");
+    }
+
+    @Test
+    void manyCronExpressionsMove() {
+        Json never = Json.of("0 0 31 2 *").under("expression").under("cron");
+        Runnable evaluate = () -> Schedule.parse(never).next(0);
+
+        assertThat(moves(evaluate)).isFalse();
+        assertThat(moves(() -> Collections.nCopies(100, evaluate).forEach(Runnable::run)))
+                .isTrue();
+        assertThatThrownBy(() -> Schedule.parse(Json.of("0 0 " + "31,".repeat(1000) + "31 2 *")
+                        .under("expression")
+                        .under("cron")))
+                .hasMessageContaining("the expression has more than");
     }
 
     private boolean moves(Runnable work) {

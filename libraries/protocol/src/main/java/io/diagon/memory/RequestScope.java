@@ -10,6 +10,8 @@ import java.time.Duration;
  */
 public class RequestScope {
     public static final RequestScope NONE = new RequestScope();
+    /** The heap of a parsed response of a node for each of its bytes. */
+    public static final int RESPONSE_FACTOR = 8;
     /** See {@link #extendDeadline}. */
     protected static final Duration LONG_WAIT = Duration.ofDays(1);
 
@@ -83,6 +85,9 @@ public class RequestScope {
         spend(2 * Integer.toUnsignedLong(message.getSerializedSize()));
         return message.toByteString();
     }
+
+    /** The thread of the network calls this. It throws CIRCUIT_BREAKING if the request may not keep the response. */
+    public void onResponse(MessageLite response) {}
 
     /** Precedes a change of documents, of a scroll or of the cluster. The request cannot start again afterwards. */
     public void beforeChange() {}

@@ -5,6 +5,7 @@ import com.cronutils.model.definition.CronDefinitionBuilder;
 import com.cronutils.model.time.ExecutionTime;
 import com.cronutils.parser.CronParser;
 import io.diagon.dsl.json.Json;
+import io.diagon.memory.RequestScope;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -15,6 +16,11 @@ import java.util.Locale;
 /** When a job runs: by a Unix cron expression in a time zone, or at an interval. */
 @FunctionalInterface
 public interface Schedule {
+    /** A list of all minutes, hours and days has about 330. */
+    int MAX_CRON_LENGTH = 512;
+    /** A search for a day that does not exist takes up to 80 µs for each character. The library counts nothing. */
+    long STEPS_PER_CHARACTER = 40_000;
+
     /** The first time after this one, in milliseconds since the epoch; {@link Long#MAX_VALUE}: never. */
     long next(long afterMillis);
 
@@ -30,12 +36,20 @@ public interface Schedule {
     private static Schedule cron(Json cron) {
         cron.allowOnly("cron", "expression", "timezone");
         ZoneId zone = ZoneId.of(cron.textOr("timezone", "UTC"));
-        ExecutionTime times =
-                ExecutionTime.forCron(new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.UNIX))
-                        .parse(cron.required("expression").asText()));
-        return after -> times.nextExecution(Instant.ofEpochMilli(after).atZone(zone))
-                .map(next -> next.toInstant().toEpochMilli())
-                .orElse(Long.MAX_VALUE);
+        String expression = cron.required("expression").asText();
+        if (expression.length() > MAX_CRON_LENGTH) {
+            throw new IllegalArgumentException("the expression has more than [" + MAX_CRON_LENGTH + "] characters");
+        }
+        long steps = STEPS_PER_CHARACTER * expression.length();
+        RequestScope.current().spend(steps / 10);
+        ExecutionTime times = ExecutionTime.forCron(
+                new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.UNIX)).parse(expression));
+        return after -> {
+            RequestScope.current().spend(steps);
+            return times.nextExecution(Instant.ofEpochMilli(after).atZone(zone))
+                    .map(next -> next.toInstant().toEpochMilli())
+                    .orElse(Long.MAX_VALUE);
+        };
     }
 
     private static Schedule interval(Json interval) {

@@ -153,7 +153,12 @@ final class NodeChannel {
         @Override
         public void onNext(R value) {
             responses.incrementAndGet();
-            response.complete(value);
+            try {
+                scope.onResponse((MessageLite) value);
+                response.complete(value);
+            } catch (SearchException refused) {
+                response.completeExceptionally(GrpcFailures.toStatus(refused));
+            }
         }
 
         @Override

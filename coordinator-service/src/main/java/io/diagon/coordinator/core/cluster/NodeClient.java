@@ -72,9 +72,6 @@ public final class NodeClient {
         }
     }
 
-    /** The heap of a parsed response for each of its bytes. */
-    private static final int RESPONSE_FACTOR = 8;
-
     private static final MethodDescriptor<NodeQueryRequest, NodeResponse> QUERY =
             LargeMessages.inResponsesOf(ShardSearchServiceGrpc.getQueryMethod());
     private static final MethodDescriptor<NodeFetchRequest, NodeResponse> FETCH =
@@ -287,7 +284,7 @@ public final class NodeClient {
             R response = call.response().get();
             RequestScope scope = RequestScope.current();
             if (scope.isInFront()) {
-                scope.spend((long) RESPONSE_FACTOR * ((Message) response).getSerializedSize());
+                scope.spend((long) RequestScope.RESPONSE_FACTOR * ((Message) response).getSerializedSize());
             }
             return new Answered<>(response);
         } catch (ExecutionException failed) {

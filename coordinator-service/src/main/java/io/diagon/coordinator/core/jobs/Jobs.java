@@ -3,6 +3,7 @@ package io.diagon.coordinator.core.jobs;
 import io.diagon.cluster.ClusterState;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.LongWork;
 import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.NodeRole;
 import java.time.Duration;
@@ -13,7 +14,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -43,6 +43,7 @@ public final class Jobs {
     private final Executor threads;
     private final Map<Job, Instant> lastStarts = new ConcurrentHashMap<>();
     private final Set<String> running = ConcurrentHashMap.newKeySet();
+    private final LongWork longWork = new LongWork();
 
     /** @param threads the work may block them for hours */
     public Jobs(Supplier<ClusterState> states, String nodeId, InstantSource clock, Executor threads) {
@@ -90,20 +91,17 @@ public final class Jobs {
         }));
     }
 
-    /** Nothing preempts a virtual thread, and a user's policy may match many patterns against many names. */
-    private static final class Pausing extends RequestScope {
-        /** About a millisecond of work. */
+    /** A user's policy may match many patterns against many names. Jobs wait often, so only their steps count. */
+    private final class Pausing extends RequestScope {
         private static final long STEPS_PER_PAUSE = 1 << 19;
-
-        private static final Duration PAUSE = Duration.ofMillis(1);
+        private static final long NANOS_PER_STEP = 2;
 
         private final AtomicLong spent = new AtomicLong();
 
         @Override
         public void spend(long steps) {
             if (spent.addAndGet(steps) > STEPS_PER_PAUSE) {
-                spent.set(0);
-                LockSupport.parkNanos(PAUSE.toNanos());
+                longWork.awaitTurn(Duration.ofNanos(NANOS_PER_STEP * spent.getAndSet(0)));
             }
         }
     }
