@@ -69,8 +69,9 @@ final class CatSnapshotsEndpoint implements RestEndpoint {
         if (!request.get(CatResponse.HELP, false)) {
             repositories
                     .matching(request.list(REPOSITORY))
-                    .forEach(repository ->
-                            repositories.snapshots(repository.getName()).forEach(snapshot -> table.add(row(snapshot))));
+                    .forEach(repository -> repositories.headers(repository.getName()).stream()
+                            .flatMap(header -> repositories.whole(repository.getName(), header).stream())
+                            .forEach(snapshot -> table.add(row(snapshot))));
         }
         return CatResponse.of(request, table);
     }

@@ -2,6 +2,7 @@ package io.diagon.coordinator.api.lifecycle;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.FeatureLevels;
+import io.diagon.cluster.Snapshots;
 import io.diagon.coordinator.api.lifecycle.IndexCondition.Measure;
 import io.diagon.coordinator.api.snapshot.SnapshotCommands;
 import io.diagon.coordinator.api.snapshot.SnapshotOptions;
@@ -292,9 +293,7 @@ final class IndexActions {
                     index.getManaged().getActionMillis(), index.getManaged().getRetryMillis());
             String name = forIndex.apply(index.getName()) + "-" + SNAPSHOT_TIME.format(Instant.ofEpochMilli(start))
                     + "-" + Integer.toHexString(index.getName().hashCode());
-            if (cluster.repositories()
-                    .snapshots(repository, List.of(name), true)
-                    .isEmpty()) {
+            if (cluster.repositories().headers(repository, List.of(name), true).isEmpty()) {
                 SnapshotOptions options = new SnapshotOptions(
                         index.getName(),
                         new IndexOptions(false, false, true, true, true),
@@ -312,9 +311,9 @@ final class IndexActions {
                                         cluster.commands().state(),
                                         TIMEOUT));
             }
-            Snapshot snapshot = cluster.repositories()
-                    .snapshots(repository, List.of(name), false)
-                    .getFirst();
+            Snapshot snapshot = cluster.repositories().snapshots(repository, List.of(name), false).stream()
+                    .findFirst()
+                    .orElseThrow(() -> Snapshots.missing(repository, name));
             // The names of two indices may have the same hash.
             boolean hasIndex = snapshot.getIndicesList().stream()
                     .anyMatch(each -> each.getUuid().equals(index.getUuid()));

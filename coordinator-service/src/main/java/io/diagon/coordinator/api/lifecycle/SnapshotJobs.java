@@ -105,7 +105,7 @@ final class SnapshotJobs {
     private String create(Policy policy, SnapshotPolicy parsed, PolicyRun run) {
         String repository = parsed.repository();
         String name = parsed.snapshotName(policy.getName(), run.getStartMillis());
-        String id = cluster.repositories().snapshots(repository, List.of(name), true).stream()
+        String id = cluster.repositories().headers(repository, List.of(name), true).stream()
                 .map(Snapshot::getUuid)
                 .findFirst()
                 .orElseGet(() -> cluster.snapshots()
@@ -126,7 +126,7 @@ final class SnapshotJobs {
         Set<String> searched = cluster.commands().state().indices().values().stream()
                 .map(index -> index.getRecoverySource().getSnapshot().getUuid())
                 .collect(Collectors.toSet());
-        List<Snapshot> own = cluster.repositories().snapshots(parsed.repository()).stream()
+        List<Snapshot> own = cluster.repositories().headers(parsed.repository()).stream()
                 .filter(snapshot -> SnapshotPolicy.hasMade(policy, snapshot))
                 .toList();
         List<Snapshot> expired = parsed.retention().expired(own, cluster.clock().millis()).stream()

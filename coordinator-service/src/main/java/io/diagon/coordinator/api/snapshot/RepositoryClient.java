@@ -1,6 +1,7 @@
 package io.diagon.coordinator.api.snapshot;
 
 import com.google.common.collect.Maps;
+import io.diagon.cluster.FeatureLevels;
 import io.diagon.cluster.Incarnations;
 import io.diagon.cluster.Snapshots;
 import io.diagon.coordinator.core.cluster.NodeClient;
@@ -10,14 +11,18 @@ import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
+import io.diagon.memory.CurrentUser;
+import io.diagon.memory.MessageHeap;
 import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
+import io.diagon.protocol.repository.FindSnapshotsRequest;
 import io.diagon.protocol.repository.IntegrityResponse;
 import io.diagon.protocol.repository.OwnerResponse;
 import io.diagon.protocol.repository.ReadMetadataRequest;
 import io.diagon.protocol.repository.RepositoryServiceGrpc;
+import io.diagon.protocol.repository.SnapshotList;
 import io.diagon.protocol.repository.SnapshotMetadata;
 import io.diagon.protocol.repository.VerifyRequest;
 import io.diagon.protocol.repository.VerifyResponse;
@@ -31,6 +36,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /** Registers repositories, and reads them through data nodes. Thread-safe. */
@@ -144,21 +150,53 @@ public final class RepositoryClient {
         return call(RepositoryServiceGrpc.getVerifyIntegrityMethod(), get(name), INTEGRITY_TIMEOUT);
     }
 
-    /** All snapshots, oldest first, with those in progress. */
-    public List<Snapshot> snapshots(String repository) {
+    /** All snapshots, oldest first, with those in progress. They may lack their indices; see {@link #whole}. */
+    public List<Snapshot> headers(String repository) {
         // A snapshot leaves the cluster state after it has entered the repository, so this order misses none.
         List<Snapshot> running = Snapshots.inProgress(commands.state(), repository);
         Map<String, Snapshot> byUuid = new LinkedHashMap<>();
-        call(RepositoryServiceGrpc.getListSnapshotsMethod(), get(repository), TIMEOUT)
+        (listsHeaders()
+                        ? find(repository, "")
+                        : call(RepositoryServiceGrpc.getListSnapshotsMethod(), get(repository), TIMEOUT))
                 .getSnapshotsList()
                 .forEach(snapshot -> byUuid.put(snapshot.getUuid(), snapshot));
         running.forEach(snapshot -> byUuid.put(snapshot.getUuid(), snapshot));
         return List.copyOf(byUuid.values());
     }
 
-    /** @param patterns of names; also {@code _all} and {@code _current} */
+    /** A data node of version 1.0 only lists whole snapshots. */
+    private boolean listsHeaders() {
+        return commands.state().featureLevel() >= FeatureLevels.VERSION_1_1;
+    }
+
+    private SnapshotList find(String repository, String uuid) {
+        FindSnapshotsRequest request = FindSnapshotsRequest.newBuilder()
+                .setRepository(get(repository))
+                .setUuid(uuid)
+                .setUser(CurrentUser.name())
+                .build();
+        SnapshotList found = call(RepositoryServiceGrpc.getFindSnapshotsMethod(), request, TIMEOUT);
+        RequestScope.current().spend(MessageHeap.of(found));
+        return found;
+    }
+
+    /** The snapshot with its indices; empty if it was deleted meanwhile. */
+    public Optional<Snapshot> whole(String repository, Snapshot header) {
+        return header.getState() == Snapshot.State.IN_PROGRESS || !listsHeaders()
+                ? Optional.of(header)
+                : find(repository, header.getUuid()).getSnapshotsList().stream().findFirst();
+    }
+
+    /** Like {@link #headers(String, List, boolean)}, with their indices. */
     public List<Snapshot> snapshots(String repository, List<String> patterns, boolean ignoreUnavailable) {
-        List<Snapshot> all = snapshots(repository);
+        return headers(repository, patterns, ignoreUnavailable).stream()
+                .flatMap(header -> whole(repository, header).stream())
+                .toList();
+    }
+
+    /** @param patterns of names; also {@code _all} and {@code _current} */
+    public List<Snapshot> headers(String repository, List<String> patterns, boolean ignoreUnavailable) {
+        List<Snapshot> all = headers(repository);
         for (String pattern : patterns) {
             if (!ignoreUnavailable
                     && !Wildcards.isPattern(pattern)
@@ -176,9 +214,10 @@ public final class RepositoryClient {
 
     /** A snapshot that has ended and can be read. */
     public Snapshot readable(String repository, String name) {
-        Snapshot snapshot = snapshots(repository).stream()
+        Snapshot snapshot = headers(repository).stream()
                 .filter(other -> other.getName().equals(name))
                 .findFirst()
+                .flatMap(header -> whole(repository, header))
                 .orElseThrow(() -> Snapshots.missing(repository, name));
         if (snapshot.getState() == Snapshot.State.IN_PROGRESS || snapshot.getState() == Snapshot.State.FAILED) {
             throw new SearchException(
@@ -195,6 +234,7 @@ public final class RepositoryClient {
                 ReadMetadataRequest.newBuilder()
                         .setRepository(get(repository))
                         .setSnapshotUuid(snapshot.getUuid())
+                        .setUser(CurrentUser.name())
                         .build(),
                 TIMEOUT);
     }

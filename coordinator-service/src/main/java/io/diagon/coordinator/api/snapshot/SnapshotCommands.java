@@ -164,7 +164,7 @@ public final class SnapshotCommands {
 
     private void checkNewName(String repository, String name) {
         checkName(repository, name);
-        if (repositories.snapshots(repository).stream()
+        if (repositories.headers(repository).stream()
                 .anyMatch(snapshot -> snapshot.getName().equals(name))) {
             throw Snapshots.duplicate(repository, name);
         }

@@ -117,7 +117,7 @@ final class SnapshotEndpoint implements RestEndpoint {
                 throw Snapshots.missing(repository, name); // only listings know these names
             }
         }
-        List<Snapshot> found = repositories.snapshots(repository, request.variableList("snapshot"), false);
+        List<Snapshot> found = repositories.headers(repository, request.variableList("snapshot"), false);
         if (!found.isEmpty()) {
             snapshots.await(snapshots.delete(repository, found, TimeoutParameters.master(request)));
         }

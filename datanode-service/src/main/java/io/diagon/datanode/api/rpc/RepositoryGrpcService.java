@@ -6,9 +6,13 @@ import io.diagon.datanode.storage.repository.BlobUsage;
 import io.diagon.datanode.storage.repository.FileCache;
 import io.diagon.datanode.storage.repository.Repositories;
 import io.diagon.datanode.storage.repository.UploadedIndices;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
 import io.diagon.memory.FairShare;
+import io.diagon.memory.MessageHeap;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.protocol.cluster.DanglingIndicesResponse;
+import io.diagon.protocol.repository.FindSnapshotsRequest;
 import io.diagon.protocol.repository.IntegrityResponse;
 import io.diagon.protocol.repository.OwnerResponse;
 import io.diagon.protocol.repository.ReadMetadataRequest;
@@ -20,9 +24,13 @@ import io.diagon.protocol.repository.SnapshotMetadata;
 import io.diagon.protocol.repository.VerifyRequest;
 import io.diagon.protocol.repository.VerifyResponse;
 import io.diagon.protocol.snapshot.Repository;
+import io.diagon.protocol.snapshot.Snapshot;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Reads repositories for coordinators. Calls block on virtual threads. */
 public final class RepositoryGrpcService extends RepositoryServiceGrpc.RepositoryServiceImplBase {
@@ -30,6 +38,8 @@ public final class RepositoryGrpcService extends RepositoryServiceGrpc.Repositor
     private final FileCache cache;
     private final RequestBreaker breaker;
     private final Supplier<ClusterState> state;
+    /** A verification holds the names of all blobs, for hours. */
+    private final Semaphore verifications = new Semaphore(2);
 
     public RepositoryGrpcService(
             Repositories repositories, FileCache cache, Supplier<ClusterState> state, RequestBreaker breaker) {
@@ -57,10 +67,17 @@ public final class RepositoryGrpcService extends RepositoryServiceGrpc.Repositor
 
     @Override
     public void verifyIntegrity(Repository request, StreamObserver<IntegrityResponse> observer) {
-        Calls.answer(
-                observer,
-                () -> cache.withTemporaryDirectory(
-                        directory -> BlobUsage.verify(repositories.get(request), directory)));
+        Calls.answer(observer, () -> {
+            if (!verifications.tryAcquire()) {
+                throw new SearchException(ErrorCode.REJECTED_EXECUTION, "too many verifications of repositories run");
+            }
+            try {
+                return cache.withTemporaryDirectory(
+                        directory -> BlobUsage.verify(repositories.get(request), directory));
+            } finally {
+                verifications.release();
+            }
+        });
     }
 
     @Override
@@ -79,16 +96,46 @@ public final class RepositoryGrpcService extends RepositoryServiceGrpc.Repositor
 
     @Override
     public void listSnapshots(Repository request, StreamObserver<SnapshotList> observer) {
-        Calls.answer(
+        answerSnapshots(
                 observer,
-                () -> SnapshotList.newBuilder()
-                        .addAllSnapshots(repositories.get(request).list())
-                        .build());
+                request,
+                FairShare.NO_USER,
+                repository ->
+                        repository.headers().stream().flatMap(header -> repository.find(header.getUuid()).stream()));
+    }
+
+    @Override
+    public void findSnapshots(FindSnapshotsRequest request, StreamObserver<SnapshotList> observer) {
+        answerSnapshots(
+                observer,
+                request.getRepository(),
+                request.getUser(),
+                repository -> request.getUuid().isEmpty()
+                        ? repository.headers().stream()
+                        : repository.find(request.getUuid()).stream());
+    }
+
+    private void answerSnapshots(
+            StreamObserver<SnapshotList> observer,
+            Repository definition,
+            String user,
+            Function<BlobRepository, Stream<Snapshot>> read) {
+        Calls.answerLater(observer, breaker, definition, user, memory -> {
+            BlobRepository repository = repositories.get(definition);
+            return CompletableFuture.completedFuture(repository.inTurn(() -> {
+                SnapshotList.Builder list = SnapshotList.newBuilder();
+                read.apply(repository).forEach(snapshot -> {
+                    memory.add(MessageHeap.of(snapshot), "<snapshots>");
+                    list.addSnapshots(snapshot);
+                });
+                return list.build();
+            }));
+        });
     }
 
     @Override
     public void readMetadata(ReadMetadataRequest request, StreamObserver<SnapshotMetadata> observer) {
-        Calls.answerLater(observer, breaker, request, FairShare.NO_USER, memory -> {
+        Calls.answerLater(observer, breaker, request, request.getUser(), memory -> {
             SnapshotMetadata metadata =
                     repositories.get(request.getRepository()).metadata(request.getSnapshotUuid());
             memory.add(metadata.getSerializedSize(), "<snapshot_metadata>");
@@ -98,6 +145,9 @@ public final class RepositoryGrpcService extends RepositoryServiceGrpc.Repositor
 
     @Override
     public void listUploadedIndices(Repository request, StreamObserver<DanglingIndicesResponse> observer) {
-        Calls.answer(observer, () -> UploadedIndices.list(repositories.get(request), state.get()));
+        Calls.answer(observer, () -> {
+            BlobRepository repository = repositories.get(request);
+            return repository.inTurn(() -> UploadedIndices.list(repository, state.get()));
+        });
     }
 }

@@ -51,7 +51,7 @@ final class OperationEnd {
             repository.ownership().takeOver();
             return OperationResult.getDefaultInstance();
         }
-        List<Snapshot> existing = repository.list();
+        List<Snapshot> existing = repository.headers();
         if (existing.stream().noneMatch(other -> other.getUuid().equals(operation.getId()))) {
             Snapshot.Builder snapshot;
             SnapshotMetadata metadata;
@@ -63,6 +63,7 @@ final class OperationEnd {
                 Snapshot source = existing.stream()
                         .filter(other -> other.getUuid().equals(clone.getSourceUuid()))
                         .findFirst()
+                        .map(header -> repository.snapshot(header.getUuid()))
                         .orElseThrow(() -> Snapshots.missing(operation.getRepository(), clone.getSourceUuid()));
                 Set<String> names = Set.copyOf(clone.getIndicesList());
                 snapshot = source.toBuilder()

@@ -40,6 +40,7 @@ import io.diagon.protocol.upload.ShardUpload;
 import io.diagon.protocol.view.ViewFile;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -50,7 +51,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.IntStream;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -85,23 +86,37 @@ public final class SnapshotRunner implements AutoCloseable {
         final Queue<OperationReport.Shard> unreported = new ConcurrentLinkedQueue<>();
         final ReentrantLock reporting = new ReentrantLock();
         final AtomicBoolean isFinishing = new AtomicBoolean();
-        private @Nullable Map<ShardKey, String> manifests;
+        private final Set<String> indices;
+        private final Map<ShardKey, String> manifests = new HashMap<>();
+        private @Nullable Iterator<Snapshot> unread;
+
+        Progress(RepositoryOperation operation) {
+            indices = operation.getCreate().getSnapshot().getIndicesList().stream()
+                    .map(Snapshot.Index::getUuid)
+                    .collect(Collectors.toSet());
+        }
 
         /** The newest manifest of the shard in the repository; empty: there is none. */
         synchronized String previousManifest(BlobRepository repository, ShardKey shard) {
-            if (manifests == null) {
-                Map<ShardKey, String> found = new HashMap<>();
-                repository.list().stream()
+            if (unread == null) {
+                unread = repository.headers().reversed().iterator();
+            }
+            while (!manifests.containsKey(shard) && unread.hasNext()) {
+                repository.find(unread.next().getUuid()).stream()
                         .flatMap(snapshot -> snapshot.getIndicesList().stream())
-                        .forEach(index -> IntStream.range(0, index.getShardsCount())
-                                .filter(number ->
-                                        !index.getShards(number).getManifest().isEmpty())
-                                .forEach(number -> found.put(
-                                        new ShardKey(index.getUuid(), number),
-                                        index.getShards(number).getManifest())));
-                manifests = found;
+                        .filter(index -> indices.contains(index.getUuid()))
+                        .forEach(this::addManifests);
             }
             return manifests.getOrDefault(shard, "");
+        }
+
+        private void addManifests(Snapshot.Index index) {
+            for (int number = 0; number < index.getShardsCount(); number++) {
+                String manifest = index.getShards(number).getManifest();
+                if (!manifest.isEmpty()) {
+                    manifests.putIfAbsent(new ShardKey(index.getUuid(), number), manifest);
+                }
+            }
         }
     }
 
@@ -158,7 +173,7 @@ public final class SnapshotRunner implements AutoCloseable {
                 .filter(node -> node.getId().equals(nodeId))
                 .isPresent();
         for (RepositoryOperation operation : operations) {
-            Progress progress = running.computeIfAbsent(operation.getId(), _ -> new Progress());
+            Progress progress = running.computeIfAbsent(operation.getId(), _ -> new Progress(operation));
             Repository repository = Snapshots.repository(current, operation.getRepository());
             Snapshot snapshot = operation.getCreate().getSnapshot();
             snapshot.getIndicesList().forEach(index -> startUploads(current, operation, repository, index, progress));

@@ -22,17 +22,16 @@ import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.ReadableByteChannel;
 import java.nio.file.NoSuchFileException;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Gatherers;
@@ -77,17 +76,20 @@ public final class BlobRepository {
     private final RangeReads reads;
     final RepositoryCounters counters;
     final ManifestBlobs manifestBlobs = new ManifestBlobs();
-    private final Map<String, Snapshot> snapshots = new ConcurrentHashMap<>();
+    private final SnapshotCache snapshots;
+    private final Semaphore turns = new Semaphore(4, true);
     private final CountDownLatch closed = new CountDownLatch(1);
 
     BlobRepository(
             Repository definition,
             BlobStore store,
             RangeReads reads,
+            SnapshotCache snapshots,
             RepositoryCounters counters,
             Supplier<ClusterState> state) {
         this.ownership = new Ownership(this, state);
         this.reads = reads;
+        this.snapshots = snapshots;
         this.counters = counters;
         this.definition = definition;
         this.store = store;
@@ -182,36 +184,60 @@ public final class BlobRepository {
         return path.contains("/" + Repositories.DIRECTORY + "/");
     }
 
-    /** Oldest first. A snapshot that can not be read has failed, and has its uuid as its name. */
-    public List<Snapshot> list() {
-        List<String> uuids = blobs(SNAPSHOTS).stream()
+    /**
+     * The snapshots without their indices, oldest first: all shards of all snapshots may exceed the heap. A snapshot
+     * that can not be read has failed, and has its uuid as its name.
+     */
+    public List<Snapshot> headers() {
+        return blobs(SNAPSHOTS).stream()
                 .map(blob -> blob.name().substring(SNAPSHOTS.length() + 1))
                 .filter(uuid -> !uuid.contains("."))
+                .flatMap(
+                        uuid -> snapshots.header(this, uuid).or(() -> find(uuid).map(SnapshotCache::headerOf)).stream())
+                .sorted(Comparator.comparingLong(Snapshot::getStartMillis).thenComparing(Snapshot::getName))
                 .toList();
-        snapshots.keySet().retainAll(Set.copyOf(uuids));
-        List<Snapshot> all = new ArrayList<>();
-        for (String uuid : uuids) {
-            try {
-                Snapshot known = snapshots.get(uuid);
-                all.add(known == null ? snapshot(uuid) : known);
-                snapshots.put(uuid, all.getLast());
-            } catch (SearchException failure) {
-                if (!(failure.getCause() instanceof NoSuchFileException)) { // otherwise it was deleted meanwhile
-                    all.add(Snapshot.newBuilder()
-                            .setName(uuid)
-                            .setUuid(uuid)
-                            .setState(Snapshot.State.FAILED)
-                            .setReason(failure.toFailure().getReason())
-                            .build());
-                }
-            }
-        }
-        all.sort(Comparator.comparingLong(Snapshot::getStartMillis).thenComparing(Snapshot::getName));
-        return all;
     }
 
-    Snapshot snapshot(String uuid) {
+    /** Empty if the snapshot was deleted. Otherwise like an entry of {@link #headers}, with its indices. */
+    public Optional<Snapshot> find(String uuid) {
+        try {
+            return Optional.of(snapshots.whole(this, uuid));
+        } catch (SearchException failure) {
+            return failure.getCause() instanceof NoSuchFileException
+                    ? Optional.empty()
+                    : Optional.of(failed(uuid, failure.toFailure().getReason()));
+        }
+    }
+
+    /** For code that deletes. Reads one whole snapshot at a time. A listed one that is missing has failed. */
+    void forEachSnapshot(Consumer<Snapshot> action) {
+        for (Snapshot header : headers()) {
+            action.accept(find(header.getUuid()).orElseGet(() -> failed(header.getUuid(), "its blob is missing")));
+        }
+    }
+
+    private static Snapshot failed(String uuid, String reason) {
+        return Snapshot.newBuilder()
+                .setName(uuid)
+                .setUuid(uuid)
+                .setState(Snapshot.State.FAILED)
+                .setReason(reason)
+                .build();
+    }
+
+    /** Reads the whole snapshot on every call. Fails with REPOSITORY if it can not. */
+    public Snapshot snapshot(String uuid) {
         return read(SNAPSHOTS + "/" + uuid, Snapshot.parser());
+    }
+
+    /** Runs a read for a request. It holds heap before it knows how much, so only a few run at a time. */
+    public <T> T inTurn(Supplier<T> read) {
+        turns.acquireUninterruptibly();
+        try {
+            return read.get();
+        } finally {
+            turns.release();
+        }
     }
 
     /** Reads the metadata of the snapshot with this uuid on every call. They may be large, so callers take turns. */

@@ -35,7 +35,7 @@ public final class BlobUsage {
     private final Set<String> uncertain = new HashSet<>();
 
     private final List<String> anomalies = new ArrayList<>();
-    private final List<Snapshot> snapshots;
+    private final List<String> snapshotUuids = new ArrayList<>();
 
     /** Lists the blobs before the snapshots. So a snapshot that ends in between loses no blob. */
     private BlobUsage(BlobRepository repository) {
@@ -47,11 +47,11 @@ public final class BlobUsage {
                 .filter(upload -> DIRECTORIES.stream().anyMatch(upload.name()::startsWith))
                 .filter(upload -> !BlobRepository.isNested(upload.name()))
                 .forEach(present::add);
-        snapshots = repository.list();
-        snapshots.forEach(this::add);
+        repository.forEachSnapshot(this::add);
     }
 
     private void add(Snapshot snapshot) {
+        snapshotUuids.add(snapshot.getUuid());
         used.add(BlobRepository.SNAPSHOTS + "/" + snapshot.getUuid());
         used.add(BlobRepository.METADATA + "/" + snapshot.getUuid());
         if (snapshot.getState() == Snapshot.State.FAILED) {
@@ -108,9 +108,9 @@ public final class BlobUsage {
     /** Reads every blob that a snapshot uses. One file at a time is in the directory. */
     public static IntegrityResponse verify(BlobRepository repository, Path directory) {
         BlobUsage usage = new BlobUsage(repository);
-        for (Snapshot snapshot : usage.snapshots) {
-            usage.check(() -> repository.snapshot(snapshot.getUuid()));
-            usage.check(() -> repository.metadata(snapshot.getUuid()));
+        for (String uuid : usage.snapshotUuids) {
+            usage.check(() -> repository.snapshot(uuid));
+            usage.check(() -> repository.metadata(uuid));
         }
         for (ViewFile file : usage.files.values()) {
             try {
@@ -120,7 +120,7 @@ public final class BlobUsage {
             }
         }
         return IntegrityResponse.newBuilder()
-                .setSnapshots(usage.snapshots.size())
+                .setSnapshots(usage.snapshotUuids.size())
                 .setBlobs(usage.used.size())
                 .setBytes(usage.files.values().stream()
                         .mapToLong(ViewFile::getBytes)

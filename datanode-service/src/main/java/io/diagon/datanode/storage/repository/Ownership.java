@@ -110,7 +110,7 @@ public final class Ownership {
         return !hasRecordedUploads(current)
                 && !repository.isUsed(current)
                 && !current.snapshots().containsInheritedFrom(repository.name())
-                && (current.adoptedUuid().isEmpty() || repository.list().isEmpty());
+                && (current.adoptedUuid().isEmpty() || repository.headers().isEmpty());
     }
 
     private boolean hasRecordedUploads(ClusterState current) {

@@ -18,8 +18,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -30,6 +32,8 @@ public final class Repositories implements AutoCloseable {
     static final String DIRECTORY = "diagon";
 
     private static final Duration UNREGISTERED_LIFE = Duration.ofMinutes(10);
+    /** Each attempt to register a repository opens one, also if it fails. */
+    private static final int MAX_UNREGISTERED = 16;
 
     private static final Pattern HOST_AND_PORT = Pattern.compile("(https?://)?[\\w.-]+(:\\d+)?/?");
 
@@ -40,9 +44,10 @@ public final class Repositories implements AutoCloseable {
     private final List<String> s3Endpoints;
     private final Map<String, String> moduleDirectories;
     private final Map<String, BlobStore.Factory> modules = new HashMap<>();
-    private final Map<Repository, Open> open = new HashMap<>();
+    private final SequencedMap<Repository, Open> open = new LinkedHashMap<>();
     private final RepositoryCounters counters = new RepositoryCounters();
     private final RangeReads reads = new RangeReads();
+    private final SnapshotCache snapshots = new SnapshotCache();
     private boolean closed;
 
     public Repositories(DataNodeSettings.SnapshotStorage storage, Supplier<ClusterState> state) {
@@ -59,10 +64,13 @@ public final class Repositories implements AutoCloseable {
         if (closed) {
             throw BlobRepository.stopping();
         }
+        if (!open.containsKey(definition)) {
+            closeUnregistered(state.get().snapshots().getRepositoriesMap(), MAX_UNREGISTERED - 1);
+        }
         return open.computeIfAbsent(
                         definition,
                         _ -> new Open(
-                                new BlobRepository(definition, store(definition), reads, counters, state),
+                                new BlobRepository(definition, store(definition), reads, snapshots, counters, state),
                                 System.nanoTime()))
                 .repository();
     }
@@ -151,14 +159,19 @@ public final class Repositories implements AutoCloseable {
      * for a while.
      */
     public synchronized void retain(Map<String, Repository> registered) {
-        open.entrySet().removeIf(entry -> {
-            boolean isGone = !registered.containsValue(entry.getKey())
-                    && System.nanoTime() - entry.getValue().nanos() > UNREGISTERED_LIFE.toNanos();
-            if (isGone) {
+        closeUnregistered(registered, MAX_UNREGISTERED);
+    }
+
+    private void closeUnregistered(Map<String, Repository> registered, int kept) {
+        int newer = 0;
+        for (var entries = open.reversed().entrySet().iterator(); entries.hasNext(); ) {
+            Map.Entry<Repository, Open> entry = entries.next();
+            if (!entry.getKey().equals(registered.get(entry.getKey().getName()))
+                    && (++newer > kept || System.nanoTime() - entry.getValue().nanos() > UNREGISTERED_LIFE.toNanos())) {
                 entry.getValue().repository().close();
+                entries.remove();
             }
-            return isGone;
-        });
+        }
     }
 
     /** Running transfers fail at their next part. */

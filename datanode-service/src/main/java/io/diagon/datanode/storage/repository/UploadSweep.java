@@ -11,7 +11,6 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.lifecycle.RecoverySource;
 import io.diagon.protocol.snapshot.OperationResult;
-import io.diagon.protocol.snapshot.ShardSnapshot;
 import io.diagon.protocol.snapshot.Snapshot;
 import io.diagon.protocol.upload.ShardUpload;
 import io.diagon.storage.BlobStore;
@@ -57,7 +56,10 @@ public final class UploadSweep {
     }
 
     private final BlobRepository repository;
-    private final List<Snapshot> snapshots;
+    /** Without their indices. */
+    private final List<Snapshot> snapshots = new ArrayList<>();
+
+    private final Set<String> manifestsOfSnapshots = new HashSet<>();
     /** The shards that have a blob. */
     private final Set<ShardKey> uploaded = new HashSet<>();
 
@@ -65,7 +67,10 @@ public final class UploadSweep {
 
     private UploadSweep(BlobRepository repository) {
         this.repository = repository;
-        this.snapshots = repository.list();
+        repository.forEachSnapshot(snapshot -> {
+            snapshots.add(SnapshotCache.headerOf(snapshot));
+            Snapshots.shards(snapshot).forEach(shard -> manifestsOfSnapshots.add(shard.getManifest()));
+        });
         this.tombstones = tombstones(repository);
     }
 
@@ -235,7 +240,7 @@ public final class UploadSweep {
                                 indices(state)
                                         .flatMap(index -> index.getUploadsMap().values().stream())
                                         .map(ShardUpload::getManifest),
-                                snapshots.stream().flatMap(Snapshots::shards).map(ShardSnapshot::getManifest))
+                                manifestsOfSnapshots.stream())
                         .filter(name -> name.startsWith(UploadName.INDICES + "/"))
                         .collect(Collectors.toSet()));
         return blob -> isNamed.test(blob.name());

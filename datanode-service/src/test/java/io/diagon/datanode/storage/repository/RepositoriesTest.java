@@ -1,0 +1,69 @@
+package io.diagon.datanode.storage.repository;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.diagon.cluster.ClusterState;
+import io.diagon.datanode.base.settings.DataNodeSettings;
+import io.diagon.protocol.cluster.ClusterStateMessage;
+import io.diagon.protocol.snapshot.Repository;
+import io.diagon.protocol.snapshot.Snapshot;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RepositoriesTest {
+    private static final Repository REGISTERED = definition("registered");
+
+    private static Repository definition(String name) {
+        return Repository.newBuilder()
+                .setName(name)
+                .setType("fs")
+                .putSettings("location", name)
+                .build();
+    }
+
+    private static Repositories open(Path directory) {
+        ClusterStateMessage.Builder state = ClusterStateMessage.newBuilder();
+        state.getSnapshotsBuilder().putRepositories(REGISTERED.getName(), REGISTERED);
+        return new Repositories(
+                new DataNodeSettings.SnapshotStorage(List.of(directory), List.of(), Map.of(), 0, false),
+                () -> ClusterState.of(state.build()));
+    }
+
+    @Test
+    void onlyTheLastUnregisteredRepositoriesStayOpen(@TempDir Path directory) {
+        try (Repositories repositories = open(directory)) {
+            BlobRepository registered = repositories.get(REGISTERED);
+            List<BlobRepository> tried = new ArrayList<>();
+            for (int i = 0; i < 100; i++) {
+                tried.add(repositories.get(definition("tried" + i)));
+            }
+
+            assertThat(repositories.get(definition("tried98"))).isSameAs(tried.get(98));
+            assertThat(repositories.get(definition("tried0"))).isNotSameAs(tried.getFirst());
+            assertThat(repositories.get(REGISTERED)).isSameAs(registered);
+        }
+    }
+
+    @Test
+    void aSnapshotAboveTheCacheIsReadAgainAndKeepsItsBlobsIfThatFails(@TempDir Path directory) throws IOException {
+        Snapshot.Builder huge = Snapshot.newBuilder().setName("s").setUuid("u").setState(Snapshot.State.SUCCESS);
+        huge.addIndicesBuilder().setName("i".repeat((int) (Runtime.getRuntime().maxMemory() / 50)));
+        try (Repositories repositories = open(directory)) {
+            BlobRepository repository = repositories.get(REGISTERED);
+            repository.write("snapshots/u", huge.build());
+            assertThat(repository.headers()).containsExactly(huge.clearIndices().build());
+
+            Files.writeString(directory.resolve("registered/diagon/snapshots/u"), "damaged");
+
+            List<Snapshot.State> forDeletion = new ArrayList<>();
+            repository.forEachSnapshot(snapshot -> forDeletion.add(snapshot.getState()));
+            assertThat(forDeletion).containsExactly(Snapshot.State.FAILED);
+        }
+    }
+}
