@@ -90,13 +90,24 @@ public final class WorkerRequests {
                 part = FrameSocket.parse(socket.receive(MAX_PART_BYTES), ResponsePart.parser());
                 call.forbidRepeat();
                 part.getDenialsList().forEach(request.access.denials());
-                part.getTargetsList().forEach(request.access.targets());
+                part = withoutTargets(part, request.access);
                 if (!part.getAnnouncesChange()) {
                     relay(part, out, onStatus);
                 }
             } while (!part.getIsLast());
             return part;
         });
+    }
+
+    /** Passes the names to the audit log. The content is a view of their frame, and may wait for a slow client. */
+    private static ResponsePart withoutTargets(ResponsePart part, Access access) {
+        part.getTargetsList().forEach(access.targets());
+        return part.getTargetsCount() <= 1
+                ? part
+                : part.toBuilder()
+                        .clearTargets()
+                        .setContent(ByteString.copyFrom(part.getContent().asReadOnlyByteBuffer()))
+                        .build();
     }
 
     private static void relay(ResponsePart part, HttpResponseStream out, IntConsumer onStatus) {

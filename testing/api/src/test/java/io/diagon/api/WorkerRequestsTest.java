@@ -203,6 +203,17 @@ class WorkerRequestsTest extends SecureClusterTest {
     }
 
     @Test
+    void theAuditLogNamesAllIndicesOfAChangeInTheWorker() {
+        IntStream.range(10, 35).forEach(i -> ADMIN.ok("PUT", "/audited" + i + "?wait_for_active_shards=0", ""));
+
+        inWorker("remover", "DELETE", "/audited*,-" + "x*,-".repeat(600) + "y*", "");
+
+        Poll.until(
+                "the audit log has the last index",
+                () -> Repository.read(directory.resolve("audit.json")).contains("\"audited33\",\"audited34\"]"));
+    }
+
+    @Test
     void theAuditLogHasTheRefusalsOfTheWorker() {
         Client writer = user("writer", "{\"cluster_permissions\": [\"indices:data/write/bulk\"]}");
 

@@ -54,6 +54,8 @@ public final class RequestLogins implements RestSecurity {
     static final long FAILURE_DELAY_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     private static final int MAX_LOGGED_DENIALS = 10;
+    /** The front keeps them while the request waits, and logs them if the worker ends. The response names all. */
+    private static final int MAX_ANNOUNCED_INDICES = 20;
 
     /** The routes of {@link Action#LOGIN}. A request logs in before it has a route. */
     private static final Predicate<String> IS_FOR_GUESTS = securityUri("health|whoami|api/authtoken");
@@ -366,7 +368,7 @@ public final class RequestLogins implements RestSecurity {
         public void reportTo(ResponsePart.Builder head) {
             isAnswered = head.getStatus() != 0;
             head.addAllDenials(Iterables.transform(denials, AuditLog::shortened))
-                    .addAllTargets(matched);
+                    .addAllTargets(isAnswered ? matched : Iterables.limit(matched, MAX_ANNOUNCED_INDICES));
         }
 
         @Override
@@ -375,6 +377,7 @@ public final class RequestLogins implements RestSecurity {
             if (action != null) {
                 audit.answered(request, user, action, List.copyOf(matched), denials, status);
             }
+            matched.clear(); // the client may take its response slowly
         }
     }
 }

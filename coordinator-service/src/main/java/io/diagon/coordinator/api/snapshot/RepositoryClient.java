@@ -184,7 +184,10 @@ public final class RepositoryClient {
     public Optional<Snapshot> whole(String repository, Snapshot header) {
         return header.getState() == Snapshot.State.IN_PROGRESS || !listsHeaders()
                 ? Optional.of(header)
-                : find(repository, header.getUuid()).getSnapshotsList().stream().findFirst();
+                : find(repository, header.getUuid()).getSnapshotsList().stream()
+                        .findFirst()
+                        .map(whole ->
+                                whole.toBuilder().setName(header.getName()).build()); // an unreadable one has none
     }
 
     /** Like {@link #headers(String, List, boolean)}, with their indices. */
