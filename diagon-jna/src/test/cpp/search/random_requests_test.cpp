@@ -5,6 +5,7 @@
 
 #include "base/error.h"
 #include "query/percolate/needed_terms.h"
+#include "query/script/script_call.h"
 #include "request_generator.h"
 #include "search/search.h"
 #include "shards.h"
@@ -40,6 +41,54 @@ TEST(RandomRequestsTest, EveryRequestGetsAResponseOrARequestError) {
     });
     attempt([&] { statistics(*snapshot, request.SerializeAsString()); });
   }
+}
+
+// The master should never give a shard such a mapping. If it does, no request may read outside of the segments.
+TEST(RandomRequestsTest, AMappingThatContradictsTheSegmentsGivesErrorsOrWrongAnswers) {
+  const unsigned first = test_seed();
+  fuzz::TemporaryShard shard(fuzz::every_field());
+  shard.add(0, 200, fuzz::any_document);
+  for (unsigned round = 0; round < test_volume(20u, 200u); ++round) {
+    SCOPED_TRACE("seed " + std::to_string(first + round));
+    std::mt19937 random(first + round);
+    v1::IndexMapping mapping = fuzz::every_field().mapping();
+    std::vector<std::string> names;
+    for (const auto& field : mapping.properties()) names.push_back(field.name());
+    std::ranges::shuffle(names, random);
+    for (int i = 0; i < mapping.properties_size(); ++i) mapping.mutable_properties(i)->set_name(names[size_t(i)]);
+    mapping.set_version(2 + round);
+    shard->apply_mapping(mapping);
+    const auto snapshot = shard->snapshot();
+    for (unsigned i = 0; i < 100; ++i) try {
+        fuzz::RequestGenerator generator(static_cast<unsigned>(random()));
+        v1::ShardSearchResponse response;
+        response.ParseFromString(search(*snapshot, generator.search().SerializeAsString(), 0, 0, nullptr));
+        const auto& docs = response.top_hits().docs();
+        fetch(*snapshot, generator.fetch().SerializeAsString(), docs.data(), static_cast<size_t>(docs.size()));
+      } catch (const Error&) {
+      }
+  }
+}
+
+TEST(RandomRequestsTest, AScriptReadsNoValuesOfAnotherTypeThanTheMapping) {
+  fuzz::TemporaryShard shard(fuzz::every_field());
+  shard.add(0, 1, fuzz::any_document);
+  v1::IndexMapping mapping;
+  mapping.set_version(2);
+  fuzz::add_vector_field(mapping);
+  mapping.mutable_properties(0)->mutable_vector()->set_dimension(8);
+  fuzz::add_field(mapping, "number", v1::KEYWORD);
+  shard->apply_mapping(mapping);
+  const auto snapshot = shard->snapshot();
+  MemoryBudget memory;
+  Deadline deadline;
+  const QueryContext context{*snapshot, 0, nullptr, 0, &memory, &deadline};
+  const uint32_t docs[] = {0};
+  ScriptCall call(context, 0, docs);
+
+  const diagon_script_column texts = call.read("number", 0, 1, nullptr);
+  EXPECT_TRUE(texts.offsets != nullptr && texts.offsets[1] == 0);
+  EXPECT_THROW(call.read("vector", 0, 1, nullptr), Error);
 }
 
 // Percolate queries rely on it: they only run stored queries whose terms a document has.

@@ -1,6 +1,7 @@
 #include "query/script/script_call.h"
 #include <bit>
 #include "columns/column.h"
+#include "query/knn_search.h"
 #include "query/nested_objects.h"
 #include "query/scorers/term_scorer.h"
 #include "vectors/vector_field.h"
@@ -69,7 +70,9 @@ diagon_script_column ScriptCall::read(const std::string& name, uint32_t from, ui
   if (field->is_range() || field->type == v1::GEO_SHAPE || field->type == v1::FLAT_OBJECT)
     throw Error(ErrorCode::kIllegalArgument, "scripts can not read fields of type [" + field->type_name() + "]");
   Values& out = columns_.emplace_back();
-  read_column(context_.snapshot.segment(segment_).column(field->name), docs, out);
+  // The host takes the values of a text as addresses, so it must never get the numbers of another kind of column.
+  const Column* column = context_.snapshot.segment(segment_).column(field->name);
+  read_column(column != nullptr && column->kind == field->column_kind() ? column : nullptr, docs, out);
   return {field->value_format().kind(), out.offsets.empty() ? nullptr : out.offsets.data(), out.values.data()};
 }
 
@@ -122,7 +125,7 @@ void ScriptCall::read_term_statistic(std::string_view name, std::span<const uint
 
 // The values of a document are the elements of its vector, in their order.
 void ScriptCall::read_vectors(const FieldDef& field, std::span<const uint32_t> docs, Values& out) {
-  const VectorField* vectors = context_.snapshot.segment(segment_).vectors(field.name);
+  const VectorField* vectors = vectors_of(context_.snapshot.segment(segment_), field);
   std::vector<float> elements(field.vector->values());
   context_.memory->reserve(docs.size() * elements.size() * 2 * sizeof(int64_t), "script");
   reserved_ += docs.size() * elements.size() * 2 * sizeof(int64_t);

@@ -19,6 +19,7 @@ import io.diagon.protocol.cluster.PutMappingCommand;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.cluster.UpdateIndexSettingsCommand;
 import io.diagon.protocol.lifecycle.ManagedIndex;
+import io.diagon.protocol.lifecycle.Split;
 import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.record.ClusterRecord;
@@ -48,8 +49,9 @@ public final class IndexChanges {
             if (merged.equals(index.getMapping())) {
                 continue;
             }
-            // The target has copied the mapping, and has yet to take the segments.
-            if (state.indices().values().stream()
+            // The target has copied the mapping, and has yet to take the segments. A restore may have unlisted it.
+            if (state.allIndices().stream()
+                    .filter(target -> target.getSplit().getPhase() != Split.Phase.TARGET)
                     .anyMatch(
                             target -> target.getRecoverySource().getIndexUuid().equals(index.getUuid()))) {
                 throw Resize.illegalState(

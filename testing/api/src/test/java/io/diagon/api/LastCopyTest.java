@@ -41,6 +41,21 @@ class LastCopyTest extends SharedClusterTest {
         rest.ok("DELETE", "/books,clone", "");
     }
 
+    @Test
+    void aCloneThatARestoreIsToReplaceStillFixesTheMappingOfItsSource() {
+        rest.put("/_snapshot/backup/s?wait_for_completion=true", "");
+        rest.put("/books/_block/write", "");
+        rest.post("/books/_clone/clone?wait_for_active_shards=0", "{\"settings\": " + NOWHERE + "}");
+        rest.post("/clone/_close?wait_for_active_shards=0", "");
+        rest.post("/_snapshot/backup/s/_restore", """
+            {"indices": "books", "rename_pattern": "books", "rename_replacement": "clone", "index_settings": %s}""".formatted(NOWHERE));
+
+        assertBadRequest(
+                "PUT", "/books/_mapping", "{\"properties\": {\"x\": {\"type\": \"ip\"}}}", "unfinished resize");
+        rest.ok("DELETE", "/clone", "");
+        rest.ok("DELETE", "/books,clone", "");
+    }
+
     private void shrink() throws Exception {
         String node = rest.text("GET", "/_cat/shards/books?h=node", "").strip();
         rest.put("/wide", """
