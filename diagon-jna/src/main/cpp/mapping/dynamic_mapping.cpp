@@ -110,21 +110,6 @@ void add_keyword(v1::FieldMapping& field) {
   keyword->set_ignore_above(256);
 }
 
-void substitute(std::string& text, const std::string& name, const std::string& type) {
-  for (const auto& [key, value] : {std::pair<std::string, std::string>{"{name}", name}, {"{dynamic_type}", type}}) {
-    for (size_t at = 0; (at = text.find(key, at)) != std::string::npos; at += value.size())
-      text.replace(at, key.size(), value);
-  }
-}
-
-void substitute(v1::FieldMapping& field, const std::string& name, const std::string& type) {
-  for (std::string* text :
-       {field.mutable_name(), field.mutable_analyzer(), field.mutable_search_analyzer(), field.mutable_normalizer()})
-    substitute(*text, name, type);
-  for (std::string& target : *field.mutable_copy_to()) substitute(target, name, type);
-  for (v1::FieldMapping& sub : *field.mutable_fields()) substitute(sub, name, type);
-}
-
 // The master has the same limit for a whole mapping. Paths repeat the names of their objects, so a small document can
 // have gigabytes of them.
 constexpr size_t kMaxPathBytes = 2'000'000;
@@ -132,6 +117,28 @@ constexpr size_t kMaxPathBytes = 2'000'000;
 void check_path_bytes(size_t bytes) {
   if (bytes > kMaxPathBytes)
     reject_argument("Limit of total length of field names [" + std::to_string(kMaxPathBytes) + "] has been exceeded");
+}
+
+// `bytes` sums the texts of one field. A template may repeat a long name thousands of times.
+void substitute(std::string& text, const std::string& name, const std::string& type, size_t& bytes) {
+  using Variable = std::pair<std::string_view, std::string_view>;
+  for (const auto& [key, value] : {Variable{"{name}", name}, Variable{"{dynamic_type}", type}}) {
+    std::string replaced;
+    size_t from = 0;
+    for (size_t at; (at = text.find(key, from)) != std::string::npos; from = at + key.size()) {
+      check_path_bytes(bytes += value.size());
+      replaced.append(text, from, at - from).append(value);
+    }
+    if (from > 0) text = replaced.append(text, from);
+  }
+}
+
+void substitute(v1::FieldMapping& field, const std::string& name, const std::string& type, size_t& bytes) {
+  for (std::string* text :
+       {field.mutable_name(), field.mutable_analyzer(), field.mutable_search_analyzer(), field.mutable_normalizer()})
+    substitute(*text, name, type, bytes);
+  for (std::string& target : *field.mutable_copy_to()) substitute(target, name, type, bytes);
+  for (v1::FieldMapping& sub : *field.mutable_fields()) substitute(sub, name, type, bytes);
 }
 
 // Includes the fields that templates add below the path of a value.
@@ -265,7 +272,8 @@ bool MissingFields::infer(const std::string& path, const element& value) {
   std::string name = field.name();
   if (const v1::DynamicTemplate* chosen = find_template(mapping, path, type)) {
     field = chosen->mapping();
-    substitute(field, name, type);
+    size_t substituted = 0;
+    substitute(field, name, type, substituted);
     field.set_name(name);
     if (chosen->type_from_value()) set_default_type(field, type);
   } else {

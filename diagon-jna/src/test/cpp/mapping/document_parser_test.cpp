@@ -47,6 +47,10 @@ v1::ShardConfig parser_config() {
   named->add_match("templated*");
   named->mutable_mapping()->set_type(v1::TEXT);
   named->mutable_mapping()->add_copy_to("copy {name}");
+  auto* repeating = mapping.add_dynamic_templates();
+  repeating->add_match("repeated*");
+  repeating->mutable_mapping()->set_type(v1::TEXT);
+  for (int i = 0; i < 1000; ++i) repeating->mutable_mapping()->mutable_analyzer()->append("{name}");
   auto& strict = add(mapping, "strict", v1::OBJECT);
   strict.set_dynamic(v1::DYNAMIC_STRICT);
   auto& off = add(mapping, "off", v1::OBJECT);
@@ -249,6 +253,11 @@ TEST_F(DocumentParserTest, AcknowledgedDocumentsNeverFail) {
 
 TEST_F(DocumentParserTest, FieldNamesMayLookLikeVariablesOfDynamicTemplates) {
   EXPECT_EQ(reason(R"({"templated {name}":"x"})"), "mapping update");
+}
+
+TEST_F(DocumentParserTest, ADynamicTemplateRepeatsANameOnlyWithinTheLimitOfNames) {
+  EXPECT_EQ(reason("{\"repeated" + std::string(3000, 'n') + "\":\"x\"}").substr(0, 36),
+            "Limit of total length of field names");
 }
 
 TEST_F(DocumentParserTest, StringsAreCopiedAndNullValuesApplied) {
