@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.IndexTemplates;
 import io.diagon.coordinator.api.lifecycle.Schedule;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.index.IndexOptions;
@@ -24,6 +25,7 @@ import io.diagon.memory.RequestMemory;
 import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.AliasMetadata;
 import io.diagon.protocol.cluster.ClusterStateMessage;
+import io.diagon.protocol.cluster.IndexDefinition;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
@@ -306,6 +308,17 @@ class FrontScopeTest {
         }
 
         assertThatThrownBy(() -> scope.onResponse(response)).hasMessageContaining("Data too large");
+    }
+
+    @Test
+    void aTemplateThatRepeatsALargeObjectMoves() {
+        FieldMapping.Builder object = FieldMapping.newBuilder().setName("o").setType(FieldType.OBJECT);
+        IndexDefinition.Builder template = IndexDefinition.newBuilder();
+        template.getMappingBuilder().addAllProperties(Collections.nCopies(1000, object.build()));
+        IntStream.range(0, 1000).forEach(i -> object.addPropertiesBuilder().setName("f" + i));
+        template.getMappingBuilder().setProperties(0, object);
+
+        assertThat(moves(() -> IndexTemplates.merge(List.of(template.build())))).isTrue();
     }
 
     @Test

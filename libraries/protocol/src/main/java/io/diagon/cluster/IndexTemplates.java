@@ -133,6 +133,8 @@ public final class IndexTemplates {
 
     /** Merges objects. All other fields are replaced, also by another type. */
     private static Collection<FieldMapping> mergeFields(List<FieldMapping> earlier, List<FieldMapping> later) {
+        // One definition may repeat an object, and each repetition builds the earlier fields again.
+        RequestScope.current().spend(128L * (earlier.size() + later.size()));
         Map<String, FieldMapping> merged = new LinkedHashMap<>();
         List<FieldMapping> all = new ArrayList<>(earlier);
         all.addAll(later);
