@@ -116,6 +116,18 @@ class WorkerVisibilityTest extends SecureClusterTest {
     }
 
     @Test
+    void theStatisticsOfNodesNameOnlyTheSearchGroupsOfVisibleIndices() {
+        ADMIN.ok("POST", "/seen/_search", "{\"size\": 0, \"stats\": [\"campaign\"]}");
+        String stats = "/_nodes/stats/indices/search?groups=*";
+
+        assertThat(ADMIN.ok("GET", stats, "").toString()).contains("campaign");
+        assertThat(user("monitor", "{\"cluster_permissions\": [\"cluster_monitor\"]}")
+                        .ok("GET", stats, "")
+                        .toString())
+                .doesNotContain("campaign");
+    }
+
+    @Test
     void theStatisticsLeaveOutAHugePipeline() {
         ADMIN.ok(
                 "PUT",

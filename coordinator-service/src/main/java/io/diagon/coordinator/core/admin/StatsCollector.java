@@ -122,10 +122,13 @@ public final class StatsCollector {
         return collected;
     }
 
-    /** The state of a user lacks the fields that are hidden from them. Statistics must not name these. */
+    /** The state of a user lacks hidden fields and indices. Statistics name neither those nor their search groups. */
     public static NodeStats withMappedFields(NodeStats stats, ClusterState state) {
         NodeStats.Builder visible = stats.toBuilder();
         for (ShardStats.Builder shard : visible.getShardsBuilderList()) {
+            if (state.indexByUuid(shard.getShard().getIndexUuid()).isEmpty()) {
+                shard.clearSearchGroups();
+            }
             EngineStats engine = shard.getEngine();
             if (engine.getCompletionCount() + engine.getFielddataCount() > 0) {
                 Set<String> mapped = new HashSet<>();
