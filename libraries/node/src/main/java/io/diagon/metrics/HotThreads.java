@@ -30,6 +30,9 @@ import java.util.stream.Collectors;
 public final class HotThreads {
 
     private static final int MAX_FRAMES = 64;
+    /** Of all threads and snapshots of a request. They take about 14 MB. */
+    private static final int MAX_STACKS = 2000;
+
     private static final Duration BETWEEN_SNAPSHOTS = Duration.ofMillis(10);
 
     /** Each request keeps all its snapshots, and pauses the process for each. */
@@ -62,7 +65,7 @@ public final class HotThreads {
         long[] busiest = nanos.entrySet().stream()
                 .filter(thread -> thread.getValue() > 0 || !request.getIgnoreIdleThreads())
                 .sorted(Map.Entry.<Long, Long>comparingByValue().reversed())
-                .limit(request.getThreads())
+                .limit(Math.min(request.getThreads(), MAX_STACKS / Math.max(1, request.getSnapshots())))
                 .mapToLong(Map.Entry::getKey)
                 .toArray();
         List<ThreadInfo> snapshots = new ArrayList<>();
