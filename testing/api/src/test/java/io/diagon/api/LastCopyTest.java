@@ -48,7 +48,8 @@ class LastCopyTest extends SharedClusterTest {
         rest.post("/books/_clone/clone?wait_for_active_shards=0", "{\"settings\": " + NOWHERE + "}");
         rest.post("/clone/_close?wait_for_active_shards=0", "");
         rest.post("/_snapshot/backup/s/_restore", """
-            {"indices": "books", "rename_pattern": "books", "rename_replacement": "clone", "index_settings": %s}""".formatted(NOWHERE));
+            {"indices": "books", "rename_pattern": "books", "rename_replacement": "clone",
+             "index_settings": %s}""".formatted(NOWHERE));
 
         assertBadRequest(
                 "PUT", "/books/_mapping", "{\"properties\": {\"x\": {\"type\": \"ip\"}}}", "unfinished resize");
