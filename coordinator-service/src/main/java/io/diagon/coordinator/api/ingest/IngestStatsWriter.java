@@ -24,7 +24,7 @@ public final class IngestStatsWriter {
     /** For the pipelines of one kind in one process: about 2,000 processors. The front keeps them as a tree. */
     private static final int MAX_LISTED_BYTES = 256 << 10;
     /** The JSON of a pipeline or a processor, without its name. */
-    private static final int ENTRY_BYTES = 120;
+    private static final long ENTRY_BYTES = 120;
 
     private IngestStatsWriter() {}
 

@@ -98,7 +98,7 @@ public final class ShardWriteGrpcService extends ShardWriteServiceGrpc.ShardWrit
         long bytes = 0;
         for (WriteOperation operation : bulk.getOperationsList()) {
             for (PercolatorQuery query : operation.getPercolatorQueriesList()) {
-                bytes += 3 * MessageHeap.OBJECT_BYTES + query.getField().length(); // the name may be a wide text
+                bytes += 3L * MessageHeap.OBJECT_BYTES + query.getField().length(); // the name may be a wide text
             }
             if (operation.hasUpdate()) {
                 bytes += MessageHeap.of(operation.getUpdate().toBuilder()
