@@ -25,6 +25,7 @@ import java.nio.file.NoSuchFileException;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -189,9 +190,12 @@ public final class BlobRepository {
      * that can not be read has failed, and has its uuid as its name.
      */
     public List<Snapshot> headers() {
-        return blobs(SNAPSHOTS).stream()
+        List<String> uuids = blobs(SNAPSHOTS).stream()
                 .map(blob -> blob.name().substring(SNAPSHOTS.length() + 1))
                 .filter(uuid -> !uuid.contains("."))
+                .toList();
+        snapshots.retain(this, Set.copyOf(uuids));
+        return uuids.stream()
                 .flatMap(
                         uuid -> snapshots.header(this, uuid).or(() -> find(uuid).map(SnapshotCache::headerOf)).stream())
                 .sorted(Comparator.comparingLong(Snapshot::getStartMillis).thenComparing(Snapshot::getName))

@@ -5,7 +5,9 @@ import com.google.common.cache.CacheBuilder;
 import com.google.common.primitives.Ints;
 import io.diagon.memory.MessageHeap;
 import io.diagon.protocol.snapshot.Snapshot;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * The last snapshots that this node has read from any repository. They never change. Headers have their own room, so a
@@ -31,6 +33,13 @@ final class SnapshotCache {
 
     Optional<Snapshot> header(BlobRepository repository, String uuid) {
         return Optional.ofNullable(headers.getIfPresent(new Key(repository, uuid)));
+    }
+
+    /** Forgets the other snapshots of this repository. */
+    void retain(BlobRepository repository, Set<String> uuids) {
+        for (Cache<Key, Snapshot> cache : List.of(headers, whole)) {
+            cache.asMap().keySet().removeIf(key -> key.repository.equals(repository) && !uuids.contains(key.uuid));
+        }
     }
 
     /** Fails like {@link BlobRepository#snapshot}. */
