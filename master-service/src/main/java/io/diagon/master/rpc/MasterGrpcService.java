@@ -89,8 +89,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The gRPC service for data nodes and coordinators. Calls block on virtual threads. This is one file, because gRPC
- * needs all methods of a service in one class.
+ * The gRPC service for data nodes and coordinators. Calls block on virtual threads. The file has over 400 lines,
+ * because gRPC needs all methods of a service in one class.
  */
 public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImplBase {
     private static final Logger LOG = LoggerFactory.getLogger(MasterGrpcService.class);

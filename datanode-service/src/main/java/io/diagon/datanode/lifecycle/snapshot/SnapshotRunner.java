@@ -60,6 +60,8 @@ import org.slf4j.LoggerFactory;
  * Does this node's part of the running operations on repositories: it uploads its primaries, and the oldest data node
  * also does the rest. The cluster state is the only memory, so after a failure the next primary or the next oldest node
  * continues.
+ *
+ * <p>The file has over 400 lines, because the uploads, the reports and the end of an operation share its progress.
  */
 public final class SnapshotRunner implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotRunner.class);
