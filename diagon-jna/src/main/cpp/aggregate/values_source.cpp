@@ -112,8 +112,7 @@ void ValuesSource::reject(double number) {
 
 const Column* ValuesSource::column(size_t segment) const {
   if (field_ == nullptr || reads_texts_) return nullptr;
-  const Column* column = context_.snapshot.segment(segment).column(field_->name);
-  return column != nullptr && column->kind == kind_ ? column : nullptr;
+  return context_.snapshot.segment(segment).column_of_kind(field_->name, kind_);
 }
 
 std::optional<ValuesSource::Bounds> ValuesSource::bounds(Column::Kind kind) const {

@@ -93,9 +93,8 @@ SortValues::SortValues(const QueryContext& context, const v1::SortField& sort, c
 
 const Column* SortValues::column(size_t segment) const {
   const QueryContext* documents = nested_ ? nested_->context() : &context_;
-  const Column* found = documents == nullptr ? nullptr : documents->snapshot.segment(segment).column(field_);
   // The request chooses the type of an unmapped name, and some columns are in no mapping.
-  return found != nullptr && found->kind == kind_ ? found : nullptr;
+  return documents == nullptr ? nullptr : documents->snapshot.segment(segment).column_of_kind(field_, kind_);
 }
 
 std::unique_ptr<const NestedValues> SortValues::nested(size_t segment) const {

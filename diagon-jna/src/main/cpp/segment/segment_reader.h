@@ -62,6 +62,11 @@ class SegmentReader {
   // Null if no document of this segment has the field.
   virtual const InvertedField* inverted(std::string_view field) const = 0;
   virtual const Column* column(std::string_view field) const = 0;
+  // Also null if its values are of another kind, so the caller never takes numbers for ordinals.
+  const Column* column_of_kind(std::string_view field, Column::Kind kind) const {
+    const Column* found = column(field);
+    return found != nullptr && found->kind == kind ? found : nullptr;
+  }
   virtual const VectorField* vectors(std::string_view field) const = 0;
   // From now on column() has the terms of a text field.
   virtual void load_fielddata(const FieldDef& field) const = 0;

@@ -71,8 +71,7 @@ diagon_script_column ScriptCall::read(const std::string& name, uint32_t from, ui
     throw Error(ErrorCode::kIllegalArgument, "scripts can not read fields of type [" + field->type_name() + "]");
   Values& out = columns_.emplace_back();
   // The host takes the values of a text as addresses, so it must never get the numbers of another kind of column.
-  const Column* column = context_.snapshot.segment(segment_).column(field->name);
-  read_column(column != nullptr && column->kind == field->column_kind() ? column : nullptr, docs, out);
+  read_column(context_.snapshot.segment(segment_).column_of_kind(field->name, field->column_kind()), docs, out);
   return {field->value_format().kind(), out.offsets.empty() ? nullptr : out.offsets.data(), out.values.data()};
 }
 

@@ -163,9 +163,14 @@ public final class StateLimits {
                         .get(ClusterSettings.MAX_STATE_SIZE)
                         .of(heapBytes),
                 current.values().stream().mapToLong(Long::longValue).sum());
-        FairShare share = new FairShare(() -> limit + heapBytes / 12);
+        FairShare share = new FairShare(() -> limit + spareBytes());
         List.of(current, old).forEach(sums -> sums.forEach((owner, bytes) -> share.add(holder(owner), bytes)));
         return written.entrySet().stream().allMatch(own -> share.tryAcquire(holder(own.getKey()), own.getValue()));
+    }
+
+    /** The heap for old versions, beyond {@code cluster.max_state_size}. */
+    public long spareBytes() {
+        return heapBytes / 12;
     }
 
     private static String holder(String owner) {

@@ -85,16 +85,13 @@ final class CheckedCommands {
 
         /** Throws if no time remains. */
         Duration remaining() {
-            requireTime();
-            return timeout.minusNanos(System.nanoTime() - startNanos);
-        }
-
-        private void requireTime() {
-            if (timeout.compareTo(Duration.ofNanos(System.nanoTime() - startNanos)) <= 0) {
+            Duration remaining = timeout.minusNanos(System.nanoTime() - startNanos);
+            if (!remaining.isPositive()) {
                 throw new SearchException(
                         ErrorCode.PROCESS_CLUSTER_EVENT_TIMEOUT,
                         "failed to process cluster event within [" + timeout + "]");
             }
+            return remaining;
         }
 
         /** Returns null if the command must decide again. */
@@ -129,7 +126,7 @@ final class CheckedCommands {
             neededBytes = (int) Math.min(bytes, HELD_BYTES);
             if (awaitRoom(Duration.ZERO)) {
                 for (IndexDefinitions.Changed changed : unchecked) {
-                    requireTime();
+                    var _ = remaining();
                     CurrentUser.run(user, () -> check.check(state, changed));
                 }
                 checked = definitions;

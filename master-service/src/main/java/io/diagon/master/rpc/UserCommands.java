@@ -123,7 +123,7 @@ final class UserCommands {
             long ofSnapshots = copyOfSnapshots(state, decision);
             hasRoom = (written.isEmpty() || limits.hasRoom(state, written, old()))
                     && (ofSnapshots <= CALL_BYTES
-                            || old().getOrDefault(OldDefinitions.SNAPSHOTS, 0L) <= heapBytes / 12);
+                            || old().getOrDefault(OldDefinitions.SNAPSHOTS, 0L) <= limits.spareBytes());
             if (!hasRoom) {
                 return Decision.NOTHING;
             }

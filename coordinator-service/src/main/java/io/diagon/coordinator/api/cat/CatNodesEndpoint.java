@@ -169,7 +169,7 @@ final class CatNodesEndpoint implements RestEndpoint {
         CatTable table = new CatTable(FIELDDATA);
         stats.ofNodes(watcher.current().nodes().values()).nodes().forEach((node, nodeStats) -> {
             Map<String, Long> sizes = new TreeMap<>();
-            StatsCollector.withMappedFields(nodeStats, request.view(watcher.current())).getShardsList().stream()
+            StatsCollector.withVisibleNames(nodeStats, request.view(watcher.current())).getShardsList().stream()
                     .flatMap(shard -> shard.getEngine().getFielddataList().stream())
                     .forEach(field -> sizes.merge(field.getField(), field.getBytes(), Long::sum));
             sizes.forEach((field, bytes) -> {

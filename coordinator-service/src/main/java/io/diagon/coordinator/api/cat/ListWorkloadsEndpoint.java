@@ -120,7 +120,13 @@ final class ListWorkloadsEndpoint implements RestEndpoint {
 
     private List<Row> rows(RestRequest request) {
         List<Row> rows = new ArrayList<>();
-        stats.collect(watcher.current(), request.variableList("node"), request.variableList("group"), false, false)
+        stats.collect(
+                        watcher.current(),
+                        request.variableList("node"),
+                        request.variableList("group"),
+                        false,
+                        false,
+                        request.memory())
                 .groups()
                 .forEach((node, groups) -> groups.forEach((group, usage) -> rows.add(new Row(node, group, usage))));
         if (request.get(BY_GROUP, false)) {

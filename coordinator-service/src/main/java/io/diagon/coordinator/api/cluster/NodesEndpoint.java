@@ -124,7 +124,7 @@ final class NodesEndpoint implements RestEndpoint {
         return RestResponse.object(json -> {
             NodeWriter.writeHeader(state, nodes.size(), nodes.size() - answered.size(), json);
             NodeWriter.writeEntries(answered, ofPeers, json, node -> {
-                NodeStats nodeStats = StatsCollector.withMappedFields(
+                NodeStats nodeStats = StatsCollector.withVisibleNames(
                         Objects.requireNonNull(collected.nodes().get(node)), view);
                 json.writeNumberProperty("timestamp", System.currentTimeMillis());
                 NodeWriter.write(state, node, json);

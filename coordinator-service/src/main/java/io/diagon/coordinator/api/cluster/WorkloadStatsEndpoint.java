@@ -42,7 +42,8 @@ final class WorkloadStatsEndpoint implements RestEndpoint {
                 request.variableList("node"),
                 request.variableList("group"),
                 request.get(BREACH, false),
-                request.get(USERS, false));
+                request.get(USERS, false),
+                request.memory());
         return RestResponse.object(json -> {
             NodeWriter.writeHeader(
                     state,

@@ -237,7 +237,7 @@ public final class ClusterTasks {
     }
 
     /** Changes the rate of a run by query, and returns its description. Fails for any other task. */
-    Json rethrottle(String id, double perSecond) {
+    Json rethrottle(String id, double perSecond, MemoryAccount memory) {
         Json here = runHere(id, false, perSecond);
         if (here != null) {
             return here;
@@ -245,10 +245,7 @@ public final class ClusterTasks {
         Node node = nodeOf(id);
         if (node != null && node.getRolesList().contains(NodeRole.COORDINATOR)) {
             Json answer = peers.ask(
-                    node,
-                    "POST",
-                    "/_reindex/" + encoded(id) + "/_rethrottle?requests_per_second=" + perSecond,
-                    MemoryAccount.ofScope());
+                    node, "POST", "/_reindex/" + encoded(id) + "/_rethrottle?requests_per_second=" + perSecond, memory);
             if (answer == null) {
                 throw new SearchException(
                         ErrorCode.NODE_NOT_CONNECTED, "coordinator does not answer [" + node.getName() + "]");

@@ -178,7 +178,7 @@ final class TaskEndpoint implements RestEndpoint {
     private RestResponse rethrottle(RestRequest request) {
         double rate = request.find(TaskRunner.REQUESTS_PER_SECOND)
                 .orElseThrow(() -> SearchException.invalid("requests_per_second is a required parameter"));
-        return change(request, id -> tasks.rethrottle(id, rate));
+        return change(request, id -> tasks.rethrottle(id, rate, request.memory()));
     }
 
     /** As in OpenSearch, the status is 200 also if the task has ended or does not take the change. */

@@ -118,12 +118,12 @@ public final class StatsCollector {
                 .forEach((node, shards) -> requests.put(
                         node, NodeStatsRequest.newBuilder().addAllShards(shards).build()));
         Collected collected = collect(requests, waitForNodes);
-        collected.nodes().replaceAll((_, stats) -> withMappedFields(stats, state));
+        collected.nodes().replaceAll((_, stats) -> withVisibleNames(stats, state));
         return collected;
     }
 
     /** The state of a user lacks hidden fields and indices. Statistics name neither those nor their search groups. */
-    public static NodeStats withMappedFields(NodeStats stats, ClusterState state) {
+    public static NodeStats withVisibleNames(NodeStats stats, ClusterState state) {
         NodeStats.Builder visible = stats.toBuilder();
         for (ShardStats.Builder shard : visible.getShardsBuilderList()) {
             if (state.indexByUuid(shard.getShard().getIndexUuid()).isEmpty()) {

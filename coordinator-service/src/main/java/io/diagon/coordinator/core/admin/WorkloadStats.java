@@ -51,9 +51,15 @@ public final class WorkloadStats {
      * @param nodes expressions as in {@code _nodes}; empty: all
      * @param groups ids; empty: all
      * @param onlyBreaches whether to leave out the groups that are within their limits
+     * @param memory pays for the answers of other coordinators
      */
     public Collected collect(
-            ClusterState state, List<String> nodes, List<String> groups, boolean onlyBreaches, boolean withUsers) {
+            ClusterState state,
+            List<String> nodes,
+            List<String> groups,
+            boolean onlyBreaches,
+            boolean withUsers,
+            MemoryAccount memory) {
         Collection<Node> asked = NodeResolver.resolve(state, nodes.isEmpty() ? List.of("_all") : nodes, stats.ownId());
         SortedMap<String, Map<String, Json>> found = new ConcurrentSkipListMap<>();
         try (ExecutorService threads = CurrentUser.threadPerTask()) {
@@ -61,8 +67,8 @@ public final class WorkloadStats {
                 if (node.getId().equals(stats.ownId())) {
                     found.put(node.getId(), byGroup(state, own(), withUsers));
                 } else if (node.getRolesList().contains(NodeRole.COORDINATOR)) {
-                    threads.execute(
-                            () -> ofPeer(node, withUsers).ifPresent(all -> found.put(node.getId(), all.members())));
+                    threads.execute(() ->
+                            ofPeer(node, withUsers, memory).ifPresent(all -> found.put(node.getId(), all.members())));
                 } else if (node.getRolesList().contains(NodeRole.MASTER)) {
                     boolean leads = node.getId().equals(state.masterNodeId());
                     found.put(node.getId(), byGroup(state, leads ? StateSize.usage(state) : List.of(), withUsers));
@@ -81,9 +87,8 @@ public final class WorkloadStats {
         return new Collected(asked.size(), found);
     }
 
-    private Optional<Json> ofPeer(Node node, boolean withUsers) {
-        return Optional.ofNullable(
-                        peers.ask(node, "GET", "/_wlm/_local/stats?users=" + withUsers, MemoryAccount.ofScope()))
+    private Optional<Json> ofPeer(Node node, boolean withUsers, MemoryAccount memory) {
+        return Optional.ofNullable(peers.ask(node, "GET", "/_wlm/_local/stats?users=" + withUsers, memory))
                 .flatMap(answer -> answer.find(node.getId()))
                 .flatMap(entry -> entry.find(WorkloadGroup.KIND));
     }

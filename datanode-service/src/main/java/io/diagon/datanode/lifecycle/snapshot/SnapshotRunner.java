@@ -40,7 +40,6 @@ import io.diagon.protocol.upload.ShardUpload;
 import io.diagon.protocol.view.ViewFile;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -51,8 +50,6 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,8 +57,6 @@ import org.slf4j.LoggerFactory;
  * Does this node's part of the running operations on repositories: it uploads its primaries, and the oldest data node
  * also does the rest. The cluster state is the only memory, so after a failure the next primary or the next oldest node
  * continues.
- *
- * <p>The file has over 400 lines, because the uploads, the reports and the end of an operation share its progress.
  */
 public final class SnapshotRunner implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotRunner.class);
@@ -88,37 +83,10 @@ public final class SnapshotRunner implements AutoCloseable {
         final Queue<OperationReport.Shard> unreported = new ConcurrentLinkedQueue<>();
         final ReentrantLock reporting = new ReentrantLock();
         final AtomicBoolean isFinishing = new AtomicBoolean();
-        private final Set<String> indices;
-        private final Map<ShardKey, String> manifests = new HashMap<>();
-        private @Nullable Iterator<Snapshot> unread;
+        final PreviousManifests previous;
 
         Progress(RepositoryOperation operation) {
-            indices = operation.getCreate().getSnapshot().getIndicesList().stream()
-                    .map(Snapshot.Index::getUuid)
-                    .collect(Collectors.toSet());
-        }
-
-        /** The newest manifest of the shard in the repository; empty: there is none. */
-        synchronized String previousManifest(BlobRepository repository, ShardKey shard) {
-            if (unread == null) {
-                unread = repository.headers().reversed().iterator();
-            }
-            while (!manifests.containsKey(shard) && unread.hasNext()) {
-                repository.find(unread.next().getUuid()).stream()
-                        .flatMap(snapshot -> snapshot.getIndicesList().stream())
-                        .filter(index -> indices.contains(index.getUuid()))
-                        .forEach(this::addManifests);
-            }
-            return manifests.getOrDefault(shard, "");
-        }
-
-        private void addManifests(Snapshot.Index index) {
-            for (int number = 0; number < index.getShardsCount(); number++) {
-                String manifest = index.getShards(number).getManifest();
-                if (!manifest.isEmpty()) {
-                    manifests.putIfAbsent(new ShardKey(index.getUuid(), number), manifest);
-                }
-            }
+            previous = new PreviousManifests(operation.getCreate().getSnapshot());
         }
     }
 
@@ -274,7 +242,7 @@ public final class SnapshotRunner implements AutoCloseable {
         try (SharedView view = shard.maintenance().share()) {
             Manifest previous = isArchive
                     ? Manifest.NONE
-                    : repository.files().reusable(progress.previousManifest(repository, shard.key()));
+                    : repository.files().reusable(progress.previous.find(repository, shard.key()));
             ShardManifest draft = view.draft(previous.view().getSegmentsList()).build();
             List<ViewFile> files = ViewFiles.all(draft.getView());
             ShardSnapshot.Builder result =

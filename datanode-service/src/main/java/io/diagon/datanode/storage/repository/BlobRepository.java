@@ -190,16 +190,21 @@ public final class BlobRepository {
      * that can not be read has failed, and has its uuid as its name.
      */
     public List<Snapshot> headers() {
+        return listSnapshots().stream()
+                .flatMap(
+                        uuid -> snapshots.header(this, uuid).or(() -> find(uuid).map(SnapshotCache::headerOf)).stream())
+                .sorted(Comparator.comparingLong(Snapshot::getStartMillis).thenComparing(Snapshot::getName))
+                .toList();
+    }
+
+    /** Returns the uuids, and lets the cache forget all others. */
+    private List<String> listSnapshots() {
         List<String> uuids = blobs(SNAPSHOTS).stream()
                 .map(blob -> blob.name().substring(SNAPSHOTS.length() + 1))
                 .filter(uuid -> !uuid.contains("."))
                 .toList();
         snapshots.retain(this, Set.copyOf(uuids));
-        return uuids.stream()
-                .flatMap(
-                        uuid -> snapshots.header(this, uuid).or(() -> find(uuid).map(SnapshotCache::headerOf)).stream())
-                .sorted(Comparator.comparingLong(Snapshot::getStartMillis).thenComparing(Snapshot::getName))
-                .toList();
+        return uuids;
     }
 
     /** Empty if the snapshot was deleted. Otherwise like an entry of {@link #headers}, with its indices. */
@@ -215,8 +220,8 @@ public final class BlobRepository {
 
     /** For code that deletes. Reads one whole snapshot at a time. A listed one that is missing has failed. */
     void forEachSnapshot(Consumer<Snapshot> action) {
-        for (Snapshot header : headers()) {
-            action.accept(find(header.getUuid()).orElseGet(() -> failed(header.getUuid(), "its blob is missing")));
+        for (String uuid : listSnapshots()) {
+            action.accept(find(uuid).orElseGet(() -> failed(uuid, "its blob is missing")));
         }
     }
 
