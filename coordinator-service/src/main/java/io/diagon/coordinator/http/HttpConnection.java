@@ -251,8 +251,7 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
         incoming = started;
         try {
             if (isOfUser && !isCounted) {
-                throw new SearchException(
-                        ErrorCode.REJECTED_EXECUTION, "the user has too many connections with a request");
+                throw tooManyRequests();
             }
             if (request.decoderResult().isFailure()) {
                 throw invalid("the request line is not valid");
@@ -298,9 +297,14 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
             } else if (rest != null) {
                 rest.end();
             } else if (current != null && !isProcessing) {
-                process(current, null);
+                // Many heads may arrive long before their bodies.
+                process(current, counted == null || connections.hasHeapFor(user, 0) ? null : tooManyRequests());
             }
         }
+    }
+
+    private static SearchException tooManyRequests() {
+        return new SearchException(ErrorCode.REJECTED_EXECUTION, "the user has too many connections with a request");
     }
 
     /** A request with a large body begins before the end of the body, which flows on to the worker. */

@@ -153,12 +153,16 @@ final class HttpConnections implements SmartLifecycle {
 
     /** Counts the connection for its user until the request ends. An idle one needs no share: it may be closed. */
     boolean tryOccupy(RequestMemory request) {
-        boolean isAdmitted = (!limits.isHeapFull().getAsBoolean() || busy.heldBy(request.user()) < FEW_REQUESTS)
-                && busy.tryAcquire(request.user(), 1);
+        boolean isAdmitted = hasHeapFor(request.user(), 1) && busy.tryAcquire(request.user(), 1);
         if (isAdmitted) {
             request.onClose(() -> busy.release(request.user(), 1));
         }
         return isAdmitted;
+    }
+
+    /** Whether the user may go on with the requests in progress and so many more. */
+    boolean hasHeapFor(String user, int more) {
+        return !limits.isHeapFull().getAsBoolean() || busy.heldBy(user) + more <= FEW_REQUESTS;
     }
 
     boolean isMemoryShort() {

@@ -242,6 +242,25 @@ class HttpConnectionTest {
     }
 
     @Test
+    void requestsThatHaveBegunEarlierDoNotPassAFullHeap() throws IOException {
+        List<Socket> sockets = new ArrayList<>();
+        for (int i = 0; i < 8; i++) {
+            sockets.add(open("POST /echo HTTP/1.1\r\nuser: greedy\r\nExpect: 100-continue\r\nContent-Length: 1\r\n"
+                    + "content-type: application/json\r\nConnection: close\r\n\r\n"));
+            sockets.getLast().getInputStream().readNBytes(12);
+        }
+        isHeapFull = true;
+
+        sockets.getLast().getOutputStream().write('1');
+
+        assertThat(new String(sockets.getLast().getInputStream().readAllBytes(), StandardCharsets.US_ASCII))
+                .contains("HTTP/1.1 429");
+        for (Socket socket : sockets) {
+            socket.close();
+        }
+    }
+
+    @Test
     void aLoginEndsWithItsConnection() {
         EmbeddedChannel channel = new EmbeddedChannel(new HttpServerCodec(), new HttpConnection(connections));
         channel.writeInbound(Unpooled.copiedBuffer("GET /guess HTTP/1.1\r\n\r\n", StandardCharsets.US_ASCII));
