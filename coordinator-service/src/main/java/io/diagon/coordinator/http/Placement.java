@@ -22,8 +22,11 @@ enum Placement {
     SMALL(64 << 10, 64 << 10),
     /** The same. Beside twelve bulks of 2,000 documents, garbage collections paused a search for 275 ms. */
     SMALL_WRITE(128 << 10, 64 << 10),
-    /** It runs in the front while the cluster state is small too. */
-    ADMINISTRATION(64 << 10, 1 << 20),
+    /**
+     * It runs in the front while the cluster state is small too. The work on a definition may grow with the square of
+     * its size, so only a short one stays. The price is that longer ones fail if another user ends the worker.
+     */
+    ADMINISTRATION(8 << 10, 1 << 20),
     WORKER(-1, 0);
 
     /** The front holds no more of any body. */

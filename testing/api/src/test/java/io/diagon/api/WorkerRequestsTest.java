@@ -161,6 +161,14 @@ class WorkerRequestsTest extends SecureClusterTest {
         inWorker("owner", "DELETE", "/wide", "");
     }
 
+    @Test
+    void aLongDefinitionMoves() {
+        inWorker("author", "PUT", "/_component_template/long", """
+            {"template": {}, "_meta": {"a": "%s"}}""".formatted("x".repeat(10_000)));
+
+        ADMIN.ok("DELETE", "/_component_template/long", "");
+    }
+
     /** Of a coordinator, only the worker counts the CPU time of users. */
     private static JsonNode inWorker(String name, String method, String path, String body) {
         JsonNode response = user(name, """
