@@ -21,6 +21,11 @@ import java.util.stream.Collectors;
  * THROTTLE does not stop an operator.
  */
 final class RerouteCommands {
+    /** All other changes of the cluster wait for them. */
+    private static final int MAX_STEPS = 10_000;
+    /** Each explanation may quote long settings. */
+    private static final int MAX_EXPLANATION_BYTES = 8 << 20;
+
     private final AllocationRound round;
 
     private RerouteCommands(AllocationRound round) {
@@ -31,11 +36,15 @@ final class RerouteCommands {
      * @throws SearchException ILLEGAL_ARGUMENT if a command cannot be done, unless the request asks for explanations
      */
     static List<RerouteResponse.Explanation> run(AllocationRound round, RerouteCommand command) {
+        if (command.getStepsCount() > MAX_STEPS) {
+            throw SearchException.invalid("a reroute may have at most [" + MAX_STEPS + "] commands");
+        }
         if (command.getRetryFailed()) {
             resetFailedAllocations(round);
         }
         RerouteCommands commands = new RerouteCommands(round);
         List<RerouteResponse.Explanation> explanations = new ArrayList<>();
+        long bytes = 0;
         for (int at = 0; at < command.getStepsCount(); at++) {
             List<AllocationDecision> decisions = commands.run(command.getSteps(at), command.getExplain());
             if (command.getExplain()) {
@@ -43,6 +52,11 @@ final class RerouteCommands {
                         .setStep(at)
                         .addAllDecisions(decisions)
                         .build());
+                bytes += explanations.getLast().getSerializedSize();
+                if (bytes > MAX_EXPLANATION_BYTES) {
+                    throw SearchException.invalid(
+                            "the explanations of a reroute may have at most [" + MAX_EXPLANATION_BYTES + "] bytes");
+                }
             }
         }
         return explanations;

@@ -13,6 +13,11 @@ import java.util.Map;
 
 /** Decides changes of the persistent and transient cluster settings. */
 public final class ClusterSettingsChange {
+    /** Of each scope. Every node parses the settings, and {@code cluster.max_state_size} does not count them. */
+    private static final int MAX_SETTINGS = 2000;
+
+    private static final int MAX_CHARACTERS = 1 << 20;
+
     private ClusterSettingsChange() {}
 
     /** Validates the changes together with the other settings. Returns a record even if nothing changes. */
@@ -43,14 +48,27 @@ public final class ClusterSettingsChange {
             String scope, Map<String, String> current, Map<String, String> put, List<String> removed) {
         Map<String, String> settings = new HashMap<>(current);
         removed.forEach(settings::remove);
-        put.forEach((name, value) -> {
-            ClusterSettings.catalogue()
-                    .find(name)
-                    .orElseThrow(() ->
-                            new SearchException(ErrorCode.SETTINGS, scope + " setting [" + name + "], not recognized"))
-                    .parse(value);
-            settings.put(name, value);
-        });
+        settings.putAll(put);
+        // Version 1.0 had no limits, and its settings must remain changeable.
+        if (settings.size() > Math.max(MAX_SETTINGS, current.size())
+                || characters(settings) > Math.max(MAX_CHARACTERS, characters(current))) {
+            throw new SearchException(
+                    ErrorCode.SETTINGS,
+                    "a cluster may have at most [" + MAX_SETTINGS + "] " + scope + " settings, with [" + MAX_CHARACTERS
+                            + "] characters");
+        }
+        put.forEach((name, value) -> ClusterSettings.catalogue()
+                .find(name)
+                .orElseThrow(() ->
+                        new SearchException(ErrorCode.SETTINGS, scope + " setting [" + name + "], not recognized"))
+                .parse(value));
         return settings;
+    }
+
+    private static long characters(Map<String, String> settings) {
+        return settings.entrySet().stream()
+                .mapToLong(setting ->
+                        setting.getKey().length() + setting.getValue().length())
+                .sum();
     }
 }

@@ -16,6 +16,7 @@ import io.diagon.protocol.cluster.ShardFailedCommand;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.cluster.ShardRouting.State;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -78,6 +79,21 @@ class RerouteTest {
         assertThat(answer.changes()).isEmpty();
         assertThat(answer.explanations().getFirst().getDecisionsList())
                 .anyMatch(decision -> decision.getVerdict() == AllocationDecision.Verdict.NO);
+    }
+
+    @Test
+    void boundsTheCommandsAndTheirExplanations() {
+        Step rejected = step(Step.Type.MOVE).setNodeId("n".repeat(8000)).build();
+
+        assertThatThrownBy(() -> explain(Collections.nCopies(2000, rejected))).hasMessageContaining("explanations");
+        assertThatThrownBy(() -> explain(Collections.nCopies(100_000, rejected)))
+                .hasMessageContaining("commands");
+    }
+
+    private void explain(List<Step> steps) {
+        RerouteCommand command =
+                RerouteCommand.newBuilder().addAllSteps(steps).setExplain(true).build();
+        cluster.allocator.reroute(cluster.state, cluster.reports(), command, cluster.now);
     }
 
     @Test

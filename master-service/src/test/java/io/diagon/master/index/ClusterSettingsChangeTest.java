@@ -32,6 +32,18 @@ class ClusterSettingsChangeTest {
                 .hasMessage("persistent setting [no.such], not recognized");
     }
 
+    @ParameterizedTest
+    @CsvSource({"3000, 1", "2, 600000"})
+    void boundsAllSettingsTogether(int count, int length) {
+        var command = UpdateClusterSettingsCommand.newBuilder();
+        for (int i = 0; i < count; i++) {
+            command.putTransient("cluster.metadata.m" + i, "x".repeat(length));
+        }
+
+        assertThatThrownBy(() -> ClusterSettingsChange.update(state, command.build()))
+                .hasMessageContaining("at most");
+    }
+
     @Test
     void rejectsDiskWatermarksInTheWrongOrder() {
         assertThatThrownBy(() -> watermarks("96%", "90%", "95%"))
