@@ -49,7 +49,8 @@ import org.springframework.context.annotation.Profile;
     Policies.class,
     IndexAction.Clients.class,
     PolicyHistory.class,
-    ManagedIndices.class
+    ManagedIndices.class,
+    PolicyJobs.class
 })
 @EnableConfigurationProperties(LifecycleConfiguration.SnapshotProperties.class)
 class LifecycleConfiguration {
@@ -92,7 +93,7 @@ class LifecycleConfiguration {
         return timer::shutdownNow;
     }
 
-    /** A worker runs only local jobs. */
+    /** A worker starts only local jobs. */
     @Bean
     @Profile(FrontClient.IN_WORKER)
     Jobs workerJobs(ClusterStateWatcher watcher, InstantSource clock) {
@@ -104,8 +105,7 @@ class LifecycleConfiguration {
     @Profile(FrontClient.IN_FRONT)
     Jobs jobs(
             IndexAction.Clients cluster,
-            ManagedIndices indices,
-            PolicyHistory history,
+            PolicyJobs policyJobs,
             Policies policies,
             Registration registration,
             SnapshotProperties properties,
@@ -115,7 +115,7 @@ class LifecycleConfiguration {
         Optional<Json> policy = json(properties.policy());
         policy.ifPresent(body -> SnapshotPolicy.parse(name, body));
         Jobs jobs = new Jobs(cluster.commands()::state, registration.id(), cluster.clock(), Thread::startVirtualThread);
-        PolicyJobs.schedule(jobs, cluster, indices, history, meters);
+        policyJobs.schedule(jobs, meters);
         AtomicBoolean isConfigured = new AtomicBoolean();
         jobs.scheduleLocally("configuration", Duration.ofSeconds(5), state -> {
             if (isConfigured.get() || state.oldestNode(NodeRole.DATA).isEmpty()) {

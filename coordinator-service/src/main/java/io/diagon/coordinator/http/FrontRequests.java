@@ -38,6 +38,7 @@ import java.util.function.Predicate;
 /** The worker answers the requests that {@link WorkerRequests} passes to it. Thread-safe. */
 final class FrontRequests implements Worker.Handler {
     private static final Duration STATE_TIME = Duration.ofSeconds(30);
+    private static final Duration CPU_OF_JOB = Duration.ofMinutes(5);
     /** The front frames the response anew. */
     private static final Set<String> FRAMING = Set.of("content-length", "transfer-encoding", "connection");
 
@@ -66,8 +67,22 @@ final class FrontRequests implements Worker.Handler {
     @Override
     public void handle(WorkerTask task, FrameSocket socket) throws IOException {
         ForwardedRequest forwarded = ForwardedRequest.parseFrom(socket.receive(WorkerRequests.MAX_PART_BYTES));
-        socket.send(
-                forwarded.hasQuestion() ? processes.handle(forwarded.getQuestion()) : answer(forwarded, task, socket));
+        if (forwarded.hasQuestion()) {
+            socket.send(processes.handle(forwarded.getQuestion()));
+        } else if (forwarded.hasJob()) {
+            socket.send(runJob(forwarded, task));
+        } else {
+            socket.send(answer(forwarded, task, socket));
+        }
+    }
+
+    private ByteString runJob(ForwardedRequest forwarded, WorkerTask task) {
+        task.limitCpu(CPU_OF_JOB.toNanos());
+        task.onChange(task::checkCancelled); // a job must not store its cancellation as a result
+        await(forwarded.getState());
+        ByteString result = processes.handle(forwarded.getJob());
+        task.checkCancelled();
+        return result;
     }
 
     /** Returns the last frame. So the request is counted, and no task any more, when its client has the response. */

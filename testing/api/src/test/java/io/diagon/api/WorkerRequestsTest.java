@@ -30,8 +30,7 @@ class WorkerRequestsTest extends SecureClusterTest {
 
     @Test
     void onlyASearchWithLargeResponsesNeedsTheWorker() {
-        WORKERS.workers().forEach(worker -> ProcessHandle.of(worker.pid()).ifPresent(ProcessHandle::destroyForcibly));
-        Poll.until("the worker has ended", () -> WORKERS.workers().isEmpty());
+        endWorkers();
 
         ADMIN.ok("POST", "/small/_bulk?refresh", bulk(1));
         ADMIN.ok("PUT", "/small/_settings", "{\"number_of_replicas\": 0}");
@@ -167,6 +166,29 @@ class WorkerRequestsTest extends SecureClusterTest {
             {"template": {}, "_meta": {"a": "%s"}}""".formatted("x".repeat(10_000)));
 
         ADMIN.ok("DELETE", "/_component_template/long", "");
+    }
+
+    @Test
+    void aPolicyTakesItsStepsInTheWorker() {
+        ADMIN.ok("PUT", "/expired", "");
+        endWorkers();
+        ADMIN.ok("PUT", "/_cluster/settings", """
+            {"transient": {"plugins.index_state_management.job_interval": "1s"}}""");
+        ADMIN.ok("PUT", "/_plugins/_ism/policies/drop", """
+            {"policy": {"default_state": "s", "states": [{"name": "s", "actions": [{"delete": {}}]}]}}""");
+        ADMIN.ok("POST", "/_plugins/_ism/add/expired", "{\"policy_id\": \"drop\"}");
+
+        Poll.until("the index is deleted", () -> ADMIN.status("HEAD", "/expired", "") == 404);
+
+        assertThat(WORKERS.workers()).hasSize(1);
+        ADMIN.ok("DELETE", "/_plugins/_ism/policies/drop", "");
+        ADMIN.ok("PUT", "/_cluster/settings", """
+            {"transient": {"plugins.index_state_management.job_interval": null}}""");
+    }
+
+    private static void endWorkers() {
+        WORKERS.workers().forEach(worker -> ProcessHandle.of(worker.pid()).ifPresent(ProcessHandle::destroyForcibly));
+        Poll.until("the worker has ended", () -> WORKERS.workers().isEmpty());
     }
 
     /** Of a coordinator, only the worker counts the CPU time of users. */

@@ -16,7 +16,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.Semaphore;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,18 +25,11 @@ import org.slf4j.LoggerFactory;
  */
 public final class ManagedIndices {
     private static final Logger LOG = LoggerFactory.getLogger(ManagedIndices.class);
-    /** Ends a run in a policy whose transitions form a cycle. */
-    private static final int MAX_STEPS = 50;
 
     static final String NEEDS_STATE =
             "The new policy deletes indices and differs in the state of this one, so change_policy needs a [state]";
 
-    private static final int STEPS_AT_A_TIME = 32;
-    /** They may take hours. They have permits of their own, so that rollovers and deletions do not wait for them. */
     private static final Set<String> LONG_ACTIONS = Set.of("force_merge", "snapshot");
-
-    private final Semaphore longSteps = new Semaphore(STEPS_AT_A_TIME);
-    private final Semaphore shortSteps = new Semaphore(STEPS_AT_A_TIME);
 
     private final IndexAction.Clients cluster;
     private final PolicyHistory history;
@@ -145,26 +137,29 @@ public final class ManagedIndices {
         }
     }
 
-    /** Takes steps until the index has to wait. */
-    void run(String uuid) {
-        for (int step = 0; step < MAX_STEPS; step++) {
-            Semaphore permits =
-                    running(uuid).filter(ManagedIndices::isAtLongAction).isPresent() ? longSteps : shortSteps;
-            permits.acquireUninterruptibly();
-            try {
-                if (!running(uuid).map(this::advance).orElse(false)) {
-                    return;
-                }
-            } finally {
-                permits.release();
-            }
-        }
+    /** @param mayBeLong whether the step may be an action that takes hours */
+    record Turn(String indexUuid, boolean mayBeLong) {}
+
+    enum Outcome {
+        ADVANCED,
+        WAITS,
+        NEEDS_LONG_TURN
     }
 
-    private Optional<IndexMetadata> running(String uuid) {
+    /** Takes the next step of an index. */
+    Outcome take(Turn turn) {
         ClusterState state = cluster.commands().state();
-        return state.indexByUuid(uuid)
-                .filter(index -> isRunning(state, index) && PolicySettings.ENABLED.in(state.settings()));
+        IndexMetadata index = state.indexByUuid(turn.indexUuid()).orElse(null);
+        if (index == null
+                || !isRunning(index)
+                || isRestricted(state, index)
+                || !PolicySettings.ENABLED.in(state.settings())) {
+            return Outcome.WAITS;
+        }
+        if (!turn.mayBeLong() && isAtLongAction(index)) {
+            return Outcome.NEEDS_LONG_TURN;
+        }
+        return advance(index) ? Outcome.ADVANCED : Outcome.WAITS;
     }
 
     private static boolean isAtLongAction(IndexMetadata index) {
@@ -195,10 +190,9 @@ public final class ManagedIndices {
         return exists && hasAdvanced;
     }
 
-    static boolean isRunning(ClusterState state, IndexMetadata index) {
+    static boolean isRunning(IndexMetadata index) {
         return index.getManaged().hasPolicy()
                 && !index.getManaged().getFailed()
-                && !isRestricted(state, index)
                 && index.getSplit().getPhase() != Split.Phase.RETIRED;
     }
 

@@ -33,10 +33,26 @@ final class SnapshotJobs {
         this.cluster = cluster;
     }
 
-    /** Runs the jobs that are due, one after the other. */
-    void run(String name) {
+    /** Runs the jobs that are due, one after the other. Returns when the next one is due, unless the policy changes. */
+    long run(String name) {
         run(name, SnapshotPolicy::creation, Policy::getCreation, Policy.Builder::setCreation, this::create);
         run(name, SnapshotPolicy::deletion, Policy::getDeletion, Policy.Builder::setDeletion, this::delete);
+        Policy policy = cluster.commands().state().policy(Policy.Kind.SNAPSHOT, name);
+        if (policy == null) {
+            return Long.MAX_VALUE;
+        }
+        SnapshotPolicy parsed = SnapshotPolicy.of(policy);
+        return Math.min(
+                dueMillis(policy, parsed, parsed.creation(), policy.getCreation()),
+                dueMillis(policy, parsed, parsed.deletion(), policy.getDeletion()));
+    }
+
+    private static long dueMillis(
+            Policy policy, SnapshotPolicy parsed, SnapshotPolicy.@Nullable Job job, PolicyRun last) {
+        if (job != null && last.getStatus() == PolicyRun.Status.IN_PROGRESS) {
+            return 0;
+        }
+        return job != null && parsed.isEnabled() ? job.nextMillis(policy, last) : Long.MAX_VALUE;
     }
 
     /** Returns the message for the explain API. */
@@ -58,15 +74,12 @@ final class SnapshotJobs {
         }
         SnapshotPolicy parsed = SnapshotPolicy.of(policy);
         SnapshotPolicy.Job job = choose.apply(parsed);
-        if (job == null) {
+        long now = cluster.clock().millis();
+        if (job == null || dueMillis(policy, parsed, job, read.apply(policy)) > now) {
             return;
         }
         PolicyRun.Builder run = read.apply(policy).toBuilder();
         if (run.getStatus() != PolicyRun.Status.IN_PROGRESS) {
-            long now = cluster.clock().millis();
-            if (!parsed.isEnabled() || job.nextMillis(policy, run.build()) > now) {
-                return;
-            }
             run.setStatus(PolicyRun.Status.IN_PROGRESS)
                     .setStartMillis(now)
                     .clearEndMillis()

@@ -3,8 +3,6 @@ package io.diagon.coordinator.core.jobs;
 import io.diagon.cluster.ClusterState;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.memory.LongWork;
-import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.NodeRole;
 import java.time.Duration;
 import java.time.Instant;
@@ -13,7 +11,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -25,7 +22,8 @@ import org.slf4j.event.Level;
 
 /**
  * Starts work when it is due. The oldest coordinator runs the jobs of the cluster, and the next one continues when it
- * leaves. Two may overlap, so a job stores its progress with a revision. Thread-safe.
+ * leaves. Two may overlap, so a job stores its progress with a revision. Work on the definitions of users belongs into
+ * a {@link io.diagon.coordinator.core.worker.NodeProcesses#job}. Thread-safe.
  */
 public final class Jobs {
     private static final Logger LOG = LoggerFactory.getLogger(Jobs.class);
@@ -43,7 +41,6 @@ public final class Jobs {
     private final Executor threads;
     private final Map<Job, Instant> lastStarts = new ConcurrentHashMap<>();
     private final Set<String> running = ConcurrentHashMap.newKeySet();
-    private final LongWork longWork = new LongWork();
 
     /** @param threads the work may block them for hours */
     public Jobs(Supplier<ClusterState> states, String nodeId, InstantSource clock, Executor threads) {
@@ -91,27 +88,12 @@ public final class Jobs {
         }));
     }
 
-    /** A user's policy may match many patterns against many names. Jobs wait often, so only their steps count. */
-    private final class Pausing extends RequestScope {
-        private static final long STEPS_PER_PAUSE = 1 << 19;
-        private static final long NANOS_PER_STEP = 2;
-
-        private final AtomicLong spent = new AtomicLong();
-
-        @Override
-        public void spend(long steps) {
-            if (spent.addAndGet(steps) > STEPS_PER_PAUSE) {
-                longWork.awaitTurn(Duration.ofNanos(NANOS_PER_STEP * spent.getAndSet(0)));
-            }
-        }
-    }
-
     /** Does nothing while the last work with this name runs. */
     private void inBackground(String name, Runnable work) {
         if (running.add(name)) {
             threads.execute(() -> {
                 try {
-                    new Pausing().run(work);
+                    work.run();
                 } catch (SearchException failure) {
                     LOG.atLevel(
                                     failure.code().retryable() || failure.code() == ErrorCode.VERSION_CONFLICT

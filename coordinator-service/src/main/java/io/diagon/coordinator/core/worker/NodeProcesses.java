@@ -4,6 +4,7 @@ import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
+import io.diagon.cluster.ClusterState;
 import io.diagon.dsl.json.Json;
 import io.diagon.protocol.worker.ForwardedRequest;
 import io.diagon.protocol.worker.ProcessMessage;
@@ -43,6 +44,11 @@ public final class NodeProcesses implements AutoCloseable {
     /** A worker that ends loses the counts of this time at most. */
     private static final long POLL_SECONDS = 10;
 
+    /** All jobs have this owner, so together they end the shared worker only as often as one user. */
+    private static final String JOBS = "\njobs";
+    /** A job may wait for a snapshot or a merge. */
+    private static final Duration JOB_TIME = Duration.ofDays(31);
+
     private final @Nullable Supervisor supervisor;
     private final @Nullable FrontClient front;
     private final Map<String, Function<ByteString, Object>> handlers = new ConcurrentHashMap<>();
@@ -80,6 +86,28 @@ public final class NodeProcesses implements AutoCloseable {
     public <Q, A> Question<Q, A> question(String name, Class<Q> type, Class<A> answerType, Function<Q, A> inWorker) {
         handlers.put(name, json -> inWorker.apply(MessageJson.read(json, type)));
         return (question, limit) -> ask(workers(), name, question, answerType, limit);
+    }
+
+    /**
+     * Declares work on the definitions of users, which no request has started. The result runs it in a worker, if there
+     * are any. It starts again if its worker ends, so it must store its progress with a revision.
+     *
+     * @param state of this process. The worker waits until it has that too
+     */
+    public <Q, A> Function<Q, A> job(
+            String name, Class<Q> type, Class<A> resultType, Supplier<ClusterState> state, Function<Q, A> work) {
+        handlers.put(name, json -> work.apply(MessageJson.read(json, type)));
+        if (supervisor == null) {
+            return work;
+        }
+        return object -> supervisor.call(new WorkerCall(JOBS, System.nanoTime(), JOB_TIME), socket -> {
+            socket.send(ForwardedRequest.newBuilder()
+                    .setJob(message(name, object))
+                    .setState(state.get().watchRequest())
+                    .build()
+                    .toByteString());
+            return MessageJson.read(socket.receive(MAX_ANSWER_BYTES), resultType);
+        });
     }
 
     /** Declares a message from a worker to its front. The result returns when the front has handled it. */
