@@ -48,6 +48,7 @@ using diagon::Error;
 using diagon::ErrorCode;
 using diagon::MemoryOwner;
 
+constexpr size_t kMaxErrorBytes = 64 << 10;
 thread_local std::string last_error;
 
 // Maps handles to objects. A handle is a slot (low 32 bits) and how often the slot was used (high 32 bits), so that a
@@ -161,7 +162,8 @@ void ensure_signal_stack() noexcept { thread_local const diagon::SignalStack sta
 // A callback runs within the AllocationGuard of its caller, so this allocation may fail.
 void set_last_error(const char* message) noexcept {
   try {
-    last_error = message;
+    // The string of each thread keeps its capacity, and nothing counts it.
+    last_error = std::string_view(message).substr(0, kMaxErrorBytes);
   } catch (const std::bad_alloc&) {
     last_error = "out of memory";  // so short that the string needs no allocation
   }
@@ -610,6 +612,13 @@ int32_t diagon_searcher_open(diagon_shard shard, diagon_searcher* out, uint64_t*
     auto snapshot = shards().get(shard)->snapshot();
     *generation = snapshot->generation();
     *out = searchers().add(std::move(snapshot));
+  });
+}
+
+int32_t diagon_searcher_check_share(diagon_searcher searcher) noexcept {
+  return guarded([&] {
+    searchers().get(searcher);  // sets the owner
+    if (MemoryOwner::current != nullptr) MemoryOwner::current->admit(diagon::MemoryCategory::kWriteBuffers, 0);
   });
 }
 

@@ -17,7 +17,7 @@
 #define DIAGON_API __attribute__((visibility("default")))
 #define DIAGON_OK 0
 /* Changes whenever the signature or the meaning of a function changes. */
-#define DIAGON_ABI_VERSION 23
+#define DIAGON_ABI_VERSION 24
 
 #ifdef __cplusplus
 extern "C" {
@@ -180,6 +180,8 @@ DIAGON_API int32_t diagon_text_return(void* response, const uint8_t* message, in
 DIAGON_API int32_t diagon_searcher_open(diagon_shard shard, diagon_searcher* out, uint64_t* generation) DIAGON_NOEXCEPT;
 DIAGON_API int32_t diagon_searcher_close(diagon_searcher searcher) DIAGON_NOEXCEPT;
 
+/* Fails with CIRCUIT_BREAKING if the index of the searcher, or its owner, is above its share of memory. Never waits. */
+DIAGON_API int32_t diagon_searcher_check_share(diagon_searcher searcher) DIAGON_NOEXCEPT;
 /* -> EngineStats, with only the segments of the searcher. */
 DIAGON_API int32_t diagon_searcher_segments(diagon_searcher searcher, diagon_buffer* out) DIAGON_NOEXCEPT;
 /*

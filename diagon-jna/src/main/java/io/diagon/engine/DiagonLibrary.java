@@ -9,7 +9,7 @@ import com.sun.jna.NativeLibrary;
  */
 final class DiagonLibrary {
     /** {@code DIAGON_ABI_VERSION} of the header that this class was written for. */
-    private static final int ABI_VERSION = 23;
+    private static final int ABI_VERSION = 24;
 
     static {
         Native.register(DiagonLibrary.class, NativeLibrary.getInstance("diagon"));
@@ -142,6 +142,8 @@ final class DiagonLibrary {
 
     static native int diagon_fetch(
             long searcher, long spec, long specLength, long docs, long docCount, long outBuffer, long cancelled);
+
+    static native int diagon_searcher_check_share(long searcher);
 
     static native int diagon_searcher_segments(long searcher, long outBuffer);
 

@@ -40,6 +40,9 @@ public interface EngineSearcher extends AutoCloseable {
         return EngineStats.getDefaultInstance();
     }
 
+    /** Fails with {@code CIRCUIT_BREAKING} if the index or its owner is above its share of memory. Never waits. */
+    void checkShare();
+
     @Override
     void close();
 }

@@ -81,6 +81,11 @@ final class NativeSearcher implements EngineSearcher {
     }
 
     @Override
+    public void checkShare() {
+        NativeCall.check(DiagonLibrary.diagon_searcher_check_share(searcher));
+    }
+
+    @Override
     public EngineStats segments() {
         return NativeShardEngine.receiveStats(out -> DiagonLibrary.diagon_searcher_segments(searcher, out));
     }

@@ -139,6 +139,10 @@ record MemorySearcher(Snapshot snapshot) implements EngineSearcher {
         throw UnsupportedFeatures.failure("dfs_query_then_fetch");
     }
 
+    /** This engine has no shares. */
+    @Override
+    public void checkShare() {}
+
     @Override
     public void close() {
         // The garbage collector frees the snapshot.

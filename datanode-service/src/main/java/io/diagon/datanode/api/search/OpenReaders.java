@@ -180,6 +180,9 @@ public final class OpenReaders {
         memory.onClose(() -> share.release(user, 1));
         try {
             memory.add(request.getPointInTime().size(), "<point_in_time>");
+            if (!request.getEndsWithRequest()) {
+                lease.requireRoomToLast();
+            }
         } catch (SearchException refused) {
             memory.close();
             lease.close();

@@ -218,6 +218,11 @@ public final class JournaledEngines implements EngineProvider {
 
         private record Searcher(EngineSearcher searcher, Calls calls) implements EngineSearcher {
             @Override
+            public void checkShare() {
+                searcher.checkShare();
+            }
+
+            @Override
             public EngineStats segments() {
                 return searcher.segments();
             }

@@ -123,6 +123,17 @@ class QueryPhaseTest {
     }
 
     @Test
+    void anIndexAboveItsShareOfMemoryKeepsOnlyOneView() {
+        OpenReadersRequest scroll = OpenReadersRequest.getDefaultInstance();
+        engine.exceedShare();
+        readers.open(shards.get(SHARD), 0, scroll);
+        engine.refreshed();
+
+        assertThatThrownBy(() -> readers.open(shards.get(SHARD), 0, scroll)).hasMessageContaining("above its share");
+        assertThat(readers.size(OpenReaders.Kind.SCROLL)).isOne();
+    }
+
+    @Test
     void fullQueueRejectsSearches() throws Exception {
         CompletableFuture<ShardResult> blocking = blockTheOnlyThread();
         CompletableFuture<ShardResult> queued = CompletableFuture.supplyAsync(() -> query(request(10, 2)));

@@ -7,6 +7,7 @@ import io.diagon.engine.EngineSearcher;
 import io.diagon.engine.EngineView;
 import io.diagon.engine.ShardEngine;
 import io.diagon.engine.ViewTransfer;
+import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.mapping.IndexMapping;
@@ -32,6 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Assigns sequence numbers to writes, and counts searches. Tests can block searches. */
 public final class FakeEngine implements ShardEngine {
+    private volatile boolean isAboveShare;
     private final AtomicLong seqNo = new AtomicLong();
     private final AtomicLong generation = new AtomicLong(1);
     private final AtomicInteger waitingSegments = new AtomicInteger();
@@ -59,6 +61,10 @@ public final class FakeEngine implements ShardEngine {
 
     public void failNextRefresh(SearchException failure) {
         nextRefreshFailure.set(failure);
+    }
+
+    public void exceedShare() {
+        isAboveShare = true;
     }
 
     public void refreshed() {
@@ -171,6 +177,13 @@ public final class FakeEngine implements ShardEngine {
 
         Searcher(long seen) {
             this.seen = seen;
+        }
+
+        @Override
+        public void checkShare() {
+            if (isAboveShare) {
+                throw new SearchException(ErrorCode.CIRCUIT_BREAKING, "the index is above its share");
+            }
         }
 
         @Override
