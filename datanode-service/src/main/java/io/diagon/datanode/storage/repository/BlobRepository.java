@@ -33,6 +33,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Gatherers;
@@ -176,9 +177,15 @@ public final class BlobRepository {
 
     /** Lists a directory, without the repositories within it. Not for uploads: their names may look nested. */
     List<BlobStore.Blob> blobs(String directory) {
+        return blobs(directory, _ -> true);
+    }
+
+    List<BlobStore.Blob> blobs(String directory, Predicate<BlobStore.Blob> isWanted) {
         return call(
                 directory,
-                store -> store.list(directory, blob -> !isNested(blob.name().substring(directory.length()))));
+                store -> store.list(
+                        directory,
+                        blob -> !isNested(blob.name().substring(directory.length())) && isWanted.test(blob)));
     }
 
     static boolean isNested(String path) {
@@ -219,10 +226,10 @@ public final class BlobRepository {
     }
 
     /** For code that deletes. Reads one whole snapshot at a time. A listed one that is missing has failed. */
-    void forEachSnapshot(Consumer<Snapshot> action) {
-        for (String uuid : listSnapshots()) {
-            action.accept(find(uuid).orElseGet(() -> failed(uuid, "its blob is missing")));
-        }
+    void forEachSnapshot(Predicate<String> isWantedUuid, Consumer<Snapshot> action) {
+        listSnapshots().stream()
+                .filter(isWantedUuid)
+                .forEach(uuid -> action.accept(find(uuid).orElseGet(() -> failed(uuid, "its blob is missing"))));
     }
 
     private static Snapshot failed(String uuid, String reason) {

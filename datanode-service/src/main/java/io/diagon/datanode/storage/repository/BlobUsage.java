@@ -19,67 +19,123 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
-/** Finds the blobs that the snapshots of a repository use, to delete the others or to verify these. */
+/**
+ * Finds the blobs that the snapshots of a repository use, to delete the others or to verify these. It holds a hash of
+ * each used blob, and the names of the manifests and of the unused blobs. A collision only keeps a blob.
+ */
 public final class BlobUsage {
     private static final int MAX_ANOMALIES = 1000;
     private static final List<String> DIRECTORIES =
             List.of(BlobRepository.SHARDS, BlobRepository.METADATA, BlobRepository.SNAPSHOTS);
+    private static final long MAX_BYTES = Runtime.getRuntime().maxMemory() / 3;
+    /** The heap of an entry of a set with a number, and of one with a name. */
+    private static final int HASH_BYTES = 64;
+
+    private static final int NAME_BYTES = 200;
 
     private final BlobRepository repository;
-    private final List<BlobStore.Blob> present = new ArrayList<>();
-    private final Set<String> used = new HashSet<>();
+    /** Null unless they are verified. */
+    private final @Nullable Map<BlobLocation, ViewFile> files;
+
+    private final Set<Long> used = new HashSet<>();
     private final Set<String> manifests = new HashSet<>();
-    private final Map<BlobLocation, ViewFile> files = new HashMap<>();
     /** Prefixes of the blobs that a damaged snapshot or manifest may use. */
     private final Set<String> uncertain = new HashSet<>();
 
     private final List<String> anomalies = new ArrayList<>();
-    private final List<String> snapshotUuids = new ArrayList<>();
+    private final Set<String> snapshotUuids = new HashSet<>();
+    private long freeBytes;
 
-    /** Lists the blobs before the snapshots. So a snapshot that ends in between loses no blob. */
-    private BlobUsage(BlobRepository repository) {
+    /** @param maxBytes of heap. Above that, {@link #findUnused} fails with SNAPSHOT */
+    BlobUsage(BlobRepository repository, long maxBytes, @Nullable Map<BlobLocation, ViewFile> files) {
         this.repository = repository;
+        this.freeBytes = maxBytes;
+        this.files = files;
+    }
+
+    /** Reads the snapshots again after the listing, so one that ends meanwhile loses no blob. */
+    List<BlobStore.Blob> findUnused() {
+        addNewSnapshots(); // only keeps the list short
+        List<BlobStore.Blob> unused = new ArrayList<>();
         for (String directory : DIRECTORIES) {
-            present.addAll(repository.blobs(directory));
+            unused.addAll(repository.blobs(directory, blob -> {
+                boolean isUnused = !mayBeUsed(blob);
+                take(isUnused ? NAME_BYTES : 0);
+                return isUnused;
+            }));
         }
-        repository.call(BlobRepository.SHARDS, BlobStore::listUploads).stream()
+        List<BlobStore.Blob> uploads = repository.call(BlobRepository.SHARDS, BlobStore::listUploads);
+        addNewSnapshots();
+        unused.removeIf(this::mayBeUsed);
+        uploads.stream()
                 .filter(upload -> DIRECTORIES.stream().anyMatch(upload.name()::startsWith))
                 .filter(upload -> !BlobRepository.isNested(upload.name()))
-                .forEach(present::add);
-        repository.forEachSnapshot(this::add);
+                .forEach(unused::add);
+        return unused;
+    }
+
+    private boolean mayBeUsed(BlobStore.Blob blob) {
+        return used.contains(ManifestBlobs.hash(blob.name()))
+                || uncertain.stream().anyMatch(blob.name()::startsWith);
+    }
+
+    private void addNewSnapshots() {
+        repository.forEachSnapshot(uuid -> !snapshotUuids.contains(uuid), this::add);
     }
 
     private void add(Snapshot snapshot) {
         snapshotUuids.add(snapshot.getUuid());
-        used.add(BlobRepository.SNAPSHOTS + "/" + snapshot.getUuid());
-        used.add(BlobRepository.METADATA + "/" + snapshot.getUuid());
+        use(BlobRepository.SNAPSHOTS + "/" + snapshot.getUuid());
+        use(BlobRepository.METADATA + "/" + snapshot.getUuid());
         if (snapshot.getState() == Snapshot.State.FAILED) {
             uncertain.add(BlobRepository.SHARDS);
         }
         Snapshots.shards(snapshot)
                 .map(ShardSnapshot::getManifest)
                 .filter(name -> !name.isEmpty() && manifests.add(name))
-                .forEach(name -> {
-                    try {
-                        Manifest manifest = repository.files().manifest(name);
-                        manifest.blobs().forEach(used::add);
-                        ViewFiles.all(manifest.view()).forEach(file -> files.put(file.getLocation(), file));
-                    } catch (SearchException damaged) {
-                        anomalies.add(damaged.toFailure().getReason());
-                        uncertain.add(
-                                damaged.code() == ErrorCode.UNSUPPORTED_FORMAT
-                                        ? BlobRepository.SHARDS
-                                        : name.substring(0, name.lastIndexOf('/') + 1));
-                    }
-                });
+                .forEach(this::addManifest);
     }
 
-    private List<BlobStore.Blob> unused() {
-        return present.stream()
-                .filter(blob -> !blob.uploadId().isEmpty()
-                        || (!used.contains(blob.name()) && uncertain.stream().noneMatch(blob.name()::startsWith)))
-                .toList();
+    private void addManifest(String name) {
+        take(NAME_BYTES);
+        Manifest manifest;
+        try {
+            manifest = repository.files().manifest(name);
+        } catch (SearchException damaged) {
+            report(damaged);
+            uncertain.add(
+                    damaged.code() == ErrorCode.UNSUPPORTED_FORMAT
+                            ? BlobRepository.SHARDS
+                            : name.substring(0, name.lastIndexOf('/') + 1));
+            return;
+        }
+        manifest.blobs().forEach(this::use);
+        for (ViewFile file : ViewFiles.all(manifest.view())) {
+            if (files != null && files.put(file.getLocation(), file) == null) {
+                take(3 * NAME_BYTES);
+            }
+        }
+    }
+
+    private void use(String blob) {
+        take(used.add(ManifestBlobs.hash(blob)) ? HASH_BYTES : 0);
+    }
+
+    private void take(long bytes) {
+        freeBytes -= bytes;
+        if (freeBytes < 0) {
+            throw new SearchException(
+                    ErrorCode.SNAPSHOT,
+                    "[" + repository.name() + "] has too many blobs for the heap of the oldest data node");
+        }
+    }
+
+    private void report(SearchException damaged) {
+        if (anomalies.size() < MAX_ANOMALIES) {
+            anomalies.add(damaged.toFailure().getReason());
+        }
     }
 
     /** Deletes snapshots, and then all blobs that no snapshot and no index uses. */
@@ -88,7 +144,8 @@ public final class BlobUsage {
         repository.delete(deletion.getUuidsList().stream()
                 .map(uuid -> new BlobStore.Blob(BlobRepository.SNAPSHOTS + "/" + uuid, 0, ""))
                 .toList());
-        List<BlobStore.Blob> unused = deletion.getOnlyUploads() ? List.of() : new BlobUsage(repository).unused();
+        List<BlobStore.Blob> unused =
+                deletion.getOnlyUploads() ? List.of() : new BlobUsage(repository, MAX_BYTES, null).findUnused();
         cluster.claim(); // after the listing, so the list has no blob of a later snapshot
         repository.delete(unused);
         return withDeleted(
@@ -107,12 +164,14 @@ public final class BlobUsage {
 
     /** Reads every blob that a snapshot uses. One file at a time is in the directory. */
     public static IntegrityResponse verify(BlobRepository repository, Path directory) {
-        BlobUsage usage = new BlobUsage(repository);
+        Map<BlobLocation, ViewFile> files = new HashMap<>();
+        BlobUsage usage = new BlobUsage(repository, MAX_BYTES, files);
+        int unused = usage.findUnused().size();
         for (String uuid : usage.snapshotUuids) {
             usage.check(() -> repository.snapshot(uuid));
             usage.check(() -> repository.metadata(uuid));
         }
-        for (ViewFile file : usage.files.values()) {
+        for (ViewFile file : files.values()) {
             try {
                 usage.check(() -> repository.files().download(file, directory, _ -> {}));
             } finally {
@@ -122,11 +181,9 @@ public final class BlobUsage {
         return IntegrityResponse.newBuilder()
                 .setSnapshots(usage.snapshotUuids.size())
                 .setBlobs(usage.used.size())
-                .setBytes(usage.files.values().stream()
-                        .mapToLong(ViewFile::getBytes)
-                        .sum())
-                .addAllAnomalies(usage.anomalies.stream().limit(MAX_ANOMALIES).toList())
-                .setUnusedBlobs(usage.unused().size())
+                .setBytes(files.values().stream().mapToLong(ViewFile::getBytes).sum())
+                .addAllAnomalies(usage.anomalies)
+                .setUnusedBlobs(unused)
                 .build();
     }
 
@@ -137,7 +194,7 @@ public final class BlobUsage {
             if (damaged.code() != ErrorCode.REPOSITORY) {
                 throw damaged;
             }
-            anomalies.add(damaged.toFailure().getReason());
+            report(damaged);
         }
     }
 }

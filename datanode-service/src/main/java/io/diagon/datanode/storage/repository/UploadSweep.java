@@ -67,7 +67,7 @@ public final class UploadSweep {
 
     private UploadSweep(BlobRepository repository) {
         this.repository = repository;
-        repository.forEachSnapshot(snapshot -> {
+        repository.forEachSnapshot(_ -> true, snapshot -> {
             snapshots.add(SnapshotCache.headerOf(snapshot));
             Snapshots.shards(snapshot).forEach(shard -> manifestsOfSnapshots.add(shard.getManifest()));
         });

@@ -1,6 +1,7 @@
 package io.diagon.datanode.storage.repository;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.datanode.base.settings.DataNodeSettings;
@@ -51,6 +52,20 @@ class RepositoriesTest {
     }
 
     @Test
+    void theSearchForUnusedBlobsFailsAboveItsHeap(@TempDir Path directory) {
+        try (Repositories repositories = open(directory)) {
+            BlobRepository repository = repositories.get(REGISTERED);
+            for (int i = 0; i < 20; i++) {
+                repository.write("metadata/" + i, Snapshot.getDefaultInstance());
+            }
+
+            assertThat(new BlobUsage(repository, 100_000, null).findUnused()).hasSize(20);
+            assertThatThrownBy(() -> new BlobUsage(repository, 1000, null).findUnused())
+                    .hasMessageContaining("too many blobs");
+        }
+    }
+
+    @Test
     void aSnapshotAboveTheCacheIsReadAgainAndKeepsItsBlobsIfThatFails(@TempDir Path directory) throws IOException {
         Snapshot.Builder huge = Snapshot.newBuilder().setName("s").setUuid("u").setState(Snapshot.State.SUCCESS);
         huge.addIndicesBuilder().setName("i".repeat((int) (Runtime.getRuntime().maxMemory() / 50)));
@@ -62,7 +77,7 @@ class RepositoriesTest {
             Files.writeString(directory.resolve("registered/diagon/snapshots/u"), "damaged");
 
             List<Snapshot.State> forDeletion = new ArrayList<>();
-            repository.forEachSnapshot(snapshot -> forDeletion.add(snapshot.getState()));
+            repository.forEachSnapshot(_ -> true, snapshot -> forDeletion.add(snapshot.getState()));
             assertThat(forDeletion).containsExactly(Snapshot.State.FAILED);
         }
     }
