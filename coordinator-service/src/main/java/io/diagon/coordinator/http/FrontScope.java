@@ -13,6 +13,7 @@ import io.diagon.memory.FairShare;
 import io.diagon.memory.LongWork;
 import io.diagon.memory.RequestMemory;
 import io.diagon.memory.RequestScope;
+import io.diagon.protocol.common.Failure;
 import io.diagon.worker.CancelReason;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
@@ -231,6 +232,11 @@ final class FrontScope extends RequestScope implements ClusterStateWatcher.Reade
                 memory.add(unpaid, "<node_response>");
             }
         }
+    }
+
+    @Override
+    public Failure keep(Failure failure) {
+        return memory.paid(failure);
     }
 
     private synchronized long addResponse(long bytes) {

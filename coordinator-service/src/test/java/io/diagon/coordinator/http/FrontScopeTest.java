@@ -27,6 +27,7 @@ import io.diagon.protocol.cluster.AliasMetadata;
 import io.diagon.protocol.cluster.ClusterStateMessage;
 import io.diagon.protocol.cluster.IndexDefinition;
 import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.common.Failure;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
@@ -308,6 +309,19 @@ class FrontScopeTest {
         }
 
         assertThatThrownBy(() -> scope.onResponse(response)).hasMessageContaining("Data too large");
+    }
+
+    @Test
+    void theFailuresOfManyItemsBecomeShort() {
+        FrontScope scope = scopeOf("user", 0);
+        Failure failure = SearchException.invalid("x".repeat(4000)).toFailure();
+
+        assertThat(scope.keep(failure)).isEqualTo(failure);
+        assertThat(Stream.generate(() -> scope.keep(failure))
+                        .limit(1000)
+                        .mapToInt(Failure::getSerializedSize)
+                        .sum())
+                .isLessThan(1 << 20);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.diagon.memory;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import io.diagon.protocol.common.Failure;
 import java.time.Duration;
 
 /**
@@ -88,6 +89,11 @@ public class RequestScope {
 
     /** The thread of the network calls this. It throws CIRCUIT_BREAKING if the request may not keep the response. */
     public void onResponse(MessageLite response) {}
+
+    /** Pays for the failure of one of many items, and returns it. It may be shortened. */
+    public Failure keep(Failure failure) {
+        return failure;
+    }
 
     /** Precedes a change of documents, of a scroll or of the cluster. The request cannot start again afterwards. */
     public void beforeChange() {}

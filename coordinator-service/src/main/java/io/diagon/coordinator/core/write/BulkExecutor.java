@@ -426,7 +426,7 @@ public final class BulkExecutor {
             }
             return writableTarget(watcher.current(), item, access);
         } catch (SearchException failure) {
-            return failure;
+            return new SearchException(RequestScope.current().keep(failure.toFailure()));
         }
     }
 
@@ -567,8 +567,9 @@ public final class BulkExecutor {
         }
 
         static BulkItemResponse failed(BulkItem item, String index, String id, SearchException failure) {
-            WriteResult result =
-                    WriteResult.newBuilder().setFailure(failure.toFailure()).build();
+            WriteResult result = WriteResult.newBuilder()
+                    .setFailure(RequestScope.current().keep(failure.toFailure()))
+                    .build();
             return new BulkItemResponse(item, index, id, result, false, 0, 0, 0);
         }
     }
