@@ -151,8 +151,11 @@ class SourceCutter {
   // so may the vectors of its objects. Returns where the scan goes on.
   size_t array(size_t begin) {
     const size_t end = end_of_array(begin), first = skip_spaces(begin + 1);
+    // Each level of arrays is scanned again, and a comment may have any number of levels.
+    constexpr size_t kMaxScans = 16;
+    const bool may_enter = (scanned_ += end - begin) <= kMaxScans * source_.size();
     for (size_t i = 0; i < std::min(values_.size(), kLookahead); ++i) {
-      if (values_[i].nested && first < end && source_[first] == '{') return first;
+      if (may_enter && values_[i].nested && first < end && source_[first] == '{') return first;
       if (!is_vector(values_[i], first, end)) continue;
       add_hole(begin, end, values_[i].nested ? Hole::kNestedVector : Hole::kVector, i);
       return end;
@@ -167,9 +170,12 @@ class SourceCutter {
   // Whether the elements from `at` on are the floats of this vector, under the name of its field.
   bool is_vector(const ColumnValue& value, size_t at, size_t end) const {
     if (!value.field->vector || value.field->vector->data_type != v1::VectorMapping::FLOAT) return false;
-    std::string path;
-    for (size_t i = 1; i < parents_.size(); ++i) (path += parents_[i]) += '.';
-    if ((path += key_) != value.field->name) return false;
+    std::string_view name = value.field->name;
+    for (size_t i = 1; i < parents_.size(); ++i) {
+      if (!name.starts_with(parents_[i]) || !name.substr(parents_[i].size()).starts_with('.')) return false;
+      name.remove_prefix(parents_[i].size() + 1);
+    }
+    if (name != key_) return false;
     for (size_t offset = 0; offset < value.bytes.size(); offset += sizeof(float)) {
       if (at >= end) return false;
       double number = 0;
@@ -189,6 +195,7 @@ class SourceCutter {
   std::string_view key_;
   std::vector<std::string_view> parents_;  // the keys of the open objects; that of the root is empty
   size_t done_ = 0;                        // the bytes before are in the shape or the record
+  size_t scanned_ = 0;                     // the bytes of all arrays
 };
 
 }  // namespace
