@@ -273,6 +273,7 @@ public final class DataNode implements AutoCloseable {
     }
 
     private void everySecond() {
+        plain.followHeap();
         lifecycle.tick(membership.connected());
         api.tick();
         storage.repositories().retain(state.current().snapshots().getRepositoriesMap());

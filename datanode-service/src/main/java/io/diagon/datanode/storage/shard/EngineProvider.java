@@ -35,6 +35,9 @@ public interface EngineProvider {
         return 0;
     }
 
+    /** Leaves the heap the memory into which it may still grow. One thread must call it every second. */
+    default void followHeap() {}
+
     /** Sets the format of new segments and commits. An engine without segments ignores it. */
     default void setFileVersion(int version) {}
 }

@@ -11,6 +11,21 @@ import java.nio.file.Path;
 
 /** The C++ engine in this process. */
 public final class NativeEngines implements EngineProvider {
+    private final long memoryLimitBytes;
+    private final long processLimitBytes;
+    private long appliedBytes = -1;
+
+    /** Leaves the limits of the process as they are. */
+    public NativeEngines() {
+        this(0, 0);
+        appliedBytes = 0;
+    }
+
+    private NativeEngines(long memoryLimitBytes, long processLimitBytes) {
+        this.memoryLimitBytes = memoryLimitBytes;
+        this.processLimitBytes = processLimitBytes;
+    }
+
     /**
      * Loads the native library, and limits the memory that all shards hold outside the heap. A long search uses idle
      * processors, up to {@code searchThreads}.
@@ -19,16 +34,31 @@ public final class NativeEngines implements EngineProvider {
      */
     public static NativeEngines load(long memoryLimitBytes, long processLimitBytes, int searchThreads) {
         try {
-            NativeShardEngine.limitMemory(memoryLimitBytes, processLimitBytes);
+            NativeEngines engines = new NativeEngines(memoryLimitBytes, processLimitBytes);
+            engines.followHeap();
             NativeShardEngine.limitSearchThreads(
                     Math.min(searchThreads, Runtime.getRuntime().availableProcessors()));
-            return new NativeEngines();
+            return engines;
         } catch (UnsatisfiedLinkError e) {
             throw new IllegalStateException(
                     "The native engine can not be loaded on " + System.getProperty("os.name") + " "
                             + System.getProperty("os.arch") + ". Build its library with diagon-jna/build-native, or"
                             + " run the engine in Java, which is for development, with diagon.engine=memory",
                     e);
+        }
+    }
+
+    /**
+     * The engine measures the resident memory of the process, and the JVM asks nobody before its heap grows. A heap
+     * that is too large for its container reserves only a part, so that the node works while the heap is small.
+     */
+    @Override
+    public void followHeap() {
+        long growth = Runtime.getRuntime().maxMemory() - Runtime.getRuntime().totalMemory();
+        long bytes = processLimitBytes - Math.min(growth, processLimitBytes / 4);
+        if (bytes != appliedBytes) {
+            appliedBytes = bytes;
+            NativeShardEngine.limitMemory(memoryLimitBytes, bytes);
         }
     }
 
