@@ -453,6 +453,8 @@ void ParsedDocuments::clear() noexcept {
   bytes_.clear();
 }
 
+void ParsedDocuments::free_builder() noexcept { builder_ = nullptr; }
+
 size_t ParsedDocuments::memory_bytes() const noexcept {
   return values_.capacity() * sizeof(Value) + nested_.capacity() * sizeof(Nested) + tokens_.capacity() * sizeof(Token) +
          bytes_.capacity();

@@ -87,6 +87,7 @@ PreparedBatch::PreparedBatch(std::shared_ptr<const Schema> schema, v1::WriteBatc
       missing.Clear();
     }
   }
+  documents_.free_builder();
   memory_.set(source_bytes + documents_.memory_bytes());
 }
 

@@ -415,6 +415,29 @@ TEST_F(MemoryTest, ATemplateDoesNotMultiplyWithoutLimit) {
   EXPECT_FALSE(shard.write(batch_of(R"({"a":"x","b":"x","c":"x"})")).has_mapping_update());
 }
 
+TEST_F(MemoryTest, APreparedBatchHoldsOnlyWhatItCounts) {
+  TemporaryDirectory directory;
+  v1::ShardConfig config;
+  auto* field = config.mutable_mapping()->add_properties();
+  field->set_name("c");
+  field->set_type(v1::COMPLETION);
+  field->add_contexts()->set_name("k");
+  Shard shard(directory.path(), config);
+  auto list = [](int size) {
+    std::string texts = R"(["a")";
+    while (--size > 0) texts += R"(,"a")";
+    return texts + "]";
+  };
+  auto allocated = [] { return mallinfo2().uordblks + mallinfo2().hblkhd; };
+  const size_t before = allocated();
+
+  const auto prepared =
+      shard.prepare(batch_of(R"({"c":{"input":)" + list(500) + R"(,"contexts":{"k":)" + list(1000) + "}}}"), nullptr);
+
+  ASSERT_EQ(prepared->documents().size(), 1u);
+  EXPECT_LT(allocated(), before + native_memory::total() + (1 << 20));
+}
+
 #endif
 
 }  // namespace

@@ -76,8 +76,8 @@ public final class ReaderLeases {
         }
 
         /**
-         * Each reader may keep segments of its own, and a replica cannot refuse new ones. So this fails if the index has
-         * no memory left. The only reader of a shard passes, because a reindex is the way out of a full index.
+         * Each reader may keep segments of its own, and a replica cannot refuse new ones. So this fails if the index
+         * has no memory left. The only reader of a shard passes, because a reindex is the way out of a full index.
          */
         void requireRoomToLast() {
             if (owner.size() > 1) {

@@ -199,10 +199,16 @@ final class PrimaryBatch implements PrimaryGroup.Batch, AutoCloseable {
         return next == operations.size();
     }
 
+    /** Frees the parsed documents in the engine. The results stay. */
+    void closePrepared() {
+        prepared.close();
+        prepared = PreparedBatch.NONE;
+    }
+
     @Override
     public void close() {
         part.close();
-        prepared.close();
+        closePrepared();
     }
 
     /** Whether any operation may have been applied. */

@@ -165,6 +165,7 @@ public final class PrimaryWriter {
             copies = Math.min(copies, group.replicate(batch, writeTimeoutMillis));
             observer.acknowledged(batch.applied().size());
         } while (!batch.isDone());
+        batch.closePrepared(); // the user chooses the length of the following waits
         // The state may have removed a replica that lacks these operations. Restored masters must hear of that.
         state.awaitStored(Duration.ofMillis(timeoutMillis));
         int failed = Math.max(0, started - copies);
