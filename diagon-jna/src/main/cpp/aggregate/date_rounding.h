@@ -6,6 +6,7 @@
 #include <vector>
 
 #include "aggregate/intervals.h"
+#include "base/cancellation.h"
 #include "base/error.h"
 #include "diagon/v1/partial_aggregation.pb.h"
 #include "mapping/value_range.h"
@@ -69,12 +70,20 @@ class DateRounding {
       for (int64_t key = fixed_intervals_->number_of(low); key <= fixed_intervals_->number_of(high); ++key) f(key);
       return;
     }
+    // The local start of a short unit is ambiguous while the clocks repeat an hour, so these advance in UTC.
+    const bool has_days = !spec_.has_fixed_millis() && spec_.calendar_unit() >= v1::DAY;
+    const int64_t step = spec_.has_fixed_millis() ? spec_.fixed_millis()
+                         : has_days               ? kDayMillis
+                                                  : add_units(0, spec_.calendar_unit(), 1);
+    auto start = [this](int64_t time) {
+      CancellationScope::spend(kStepsOfRounding);
+      return round(time);
+    };
     for (int64_t key = round(low), last = round(high); key <= last;) {
       f(key);
-      int64_t step = spec_.has_fixed_millis() ? spec_.fixed_millis() : kDayMillis;
-      int64_t time = spec_.has_fixed_millis() ? key + step : next_start(key), next = round(time);
-      while (next <= key) next = round(time += step);        // the clocks were set back
-      while (round(next - 1) > key) next = round(next - 1);  // a change has made a short bucket
+      int64_t time = has_days ? next_start(key) : key + step, next = start(time);
+      while (next <= key) next = start(time += step);        // the clocks were set back
+      while (start(next - 1) > key) next = start(next - 1);  // a change has made a short bucket
       key = next;
     }
   }
@@ -127,6 +136,7 @@ class DateRounding {
   struct Span {
     int64_t from = 0, to = 0, start = 0;
   };
+  static constexpr uint64_t kStepsOfRounding = 16;
   // Listing the start of an interval takes as long as rounding this many times.
   static constexpr uint64_t kDocsPerStart = 16;
   // Limits the time to list the starts to 0.1 ms, because the number of matches is not known yet.

@@ -353,6 +353,7 @@ class HistogramAggregator final : public StreamingAggregator {
 
   // Counts each document once in every bucket that one of its ranges touches.
   void collect_ranges(std::span<const uint32_t> docs, const uint32_t* owners) {
+    EventLoop::leave();  // one value may have any number of buckets
     matched_.clear();
     matched_buckets_.clear();
     size_t last = SIZE_MAX;

@@ -26,7 +26,7 @@ class CancellationScope {
   static void check() {
     if ((flag_ != nullptr && *flag_ != 0) || EventLoop::is_overdue()) throw Cancelled();
   }
-  // For an inner loop whose length the user chooses. It checks after some tens of microseconds of steps.
+  // For an inner loop whose length the user chooses. A step takes about a nanosecond.
   static void spend(uint64_t steps) {
     if ((steps_ += steps) < kStepsPerCheck) return;
     steps_ = 0;
@@ -34,7 +34,8 @@ class CancellationScope {
   }
 
  private:
-  static constexpr uint64_t kStepsPerCheck = 1 << 14;
+  // A check takes a few nanoseconds. With 16,384 steps, a loop whose steps took 2 ms each held a thread for 33 s.
+  static constexpr uint64_t kStepsPerCheck = 1 << 9;
   static inline thread_local uint64_t steps_ = 0;
   static inline thread_local const volatile int32_t* flag_ = nullptr;
   const volatile int32_t* outer_;

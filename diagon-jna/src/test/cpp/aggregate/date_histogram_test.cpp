@@ -98,6 +98,23 @@ TEST_F(DateHistogramTest, ListedIntervalsAgreeWithRoundingEachDate) {
   }
 }
 
+TEST(DateRoundingTest, ARangeHasEachSecondOfAnHourThatTheClocksRepeat) {
+  constexpr int64_t kHour = 3'600'000;
+  v1::DateHistogramAggregation spec;
+  spec.set_calendar_unit(v1::SECOND);
+  spec.mutable_time_zone()->add_offset_seconds(7200);
+  spec.mutable_time_zone()->add_transition_millis(10 * kHour);
+  spec.mutable_time_zone()->add_offset_seconds(3600);
+  ValueRange range{};
+  range.low = 8 * kHour;
+  range.high = 12 * kHour - 1;
+
+  int64_t expected = range.low;
+  DateRounding(spec).each_key(range, [&](int64_t key) { EXPECT_EQ(key, std::exchange(expected, expected + 1000)); });
+
+  EXPECT_EQ(expected, 12 * kHour);
+}
+
 TEST(DateRoundingTest, TheBucketOfATimeDoesNotDependOnOtherTimes) {
   std::mt19937_64 random(test_seed(42));
   const int64_t midnight = days_from_civil({2018, 1, 1}) * kDayMillis;  // starts each calendar unit
