@@ -35,6 +35,9 @@ final class FrontScope extends RequestScope implements ClusterStateWatcher.Reade
     private static final long STEP = 64 << 10;
 
     private static final long STEPS_PER_READING = 4 << 10;
+    /** A reading takes about 70 ns. It also follows so many calls, so a loop is measured whatever it spends. */
+    private static final int CALLS_PER_READING = 32;
+
     private static final long MAX_BUSY_NANOS = Duration.ofMillis(400).toNanos();
     /** A virtual thread has no clock of CPU time. More time between two readings may be a wait, or a class loading. */
     private static final long MAX_NANOS_OF_READING = Duration.ofMillis(20).toNanos();
@@ -69,6 +72,9 @@ final class FrontScope extends RequestScope implements ClusterStateWatcher.Reade
     private volatile @Nullable Administration administration;
     /** Null before the first pause, and after a wait. */
     private volatile @Nullable Long resumedNanos;
+
+    /** Threads may lose each other's counts. */
+    private int calls;
 
     private long responseBytes;
     private long paidResponseBytes;
@@ -248,9 +254,11 @@ final class FrontScope extends RequestScope implements ClusterStateWatcher.Reade
 
     private boolean trySpend(long steps) {
         long total = spent.addAndGet(steps);
+        boolean isReadingDue =
+                ++calls % CALLS_PER_READING == 0 || total / STEPS_PER_READING != (total - steps) / STEPS_PER_READING;
         return total <= FrontBudget.OF_REQUEST
                 && (total - taken < STEP || tryTakeUpTo(total))
-                && (total / STEPS_PER_READING == (total - steps) / STEPS_PER_READING || !provesCostly());
+                && !(isReadingDue && provesCostly());
     }
 
     /** Requests that pause are in the heap together. So one that cannot move takes as much as a statistic. */
@@ -265,6 +273,9 @@ final class FrontScope extends RequestScope implements ClusterStateWatcher.Reade
         long now = budget.workClock().getAsLong();
         if (readingThread == Thread.currentThread().threadId()) { // the searches of an _msearch wait side by side
             busyNanos += Math.min(now - readingNanos, MAX_NANOS_OF_READING);
+            if (now - readingNanos > MAX_NANOS_OF_READING) {
+                calls = -1; // the next call tells a wait from slow work
+            }
         }
         readingThread = Thread.currentThread().threadId();
         readingNanos = now;

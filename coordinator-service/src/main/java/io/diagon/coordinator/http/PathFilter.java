@@ -122,6 +122,12 @@ final class PathFilter extends TokenFilter {
                 scope.spend(STEPS_OF_MEMBER + 2L * name.length());
                 return super.writeName(name);
             }
+
+            @Override
+            public JsonGenerator writeString(@Nullable String value) {
+                scope.spend(value == null ? 0 : value.length() / 2);
+                return super.writeString(value);
+            }
         };
     }
 

@@ -99,7 +99,7 @@ class FrontScopeTest {
     void workThatSpendsFarTooLittleMoves() {
         assertThat(moves(() -> IntStream.range(0, 1000).forEach(_ -> {
                     workNanos += 5_000_000;
-                    RequestScope.current().spend(4096);
+                    RequestScope.current().spend(1);
                 })))
                 .isTrue();
     }
@@ -108,6 +108,13 @@ class FrontScopeTest {
     void manyDatesInManyFormatsMove() {
         DateFormat format = DateFormat.of("H||".repeat(300) + "epoch_millis");
         assertThat(moves(() -> IntStream.range(0, 2000).forEach(_ -> format.parse("1", ZoneOffset.UTC, false))))
+                .isTrue();
+    }
+
+    @Test
+    void manyDatesInALongFormatMove() {
+        DateFormat format = DateFormat.of("yyyy-".repeat(200));
+        assertThat(moves(() -> IntStream.range(0, 10_000).forEach(_ -> format.format(0, ZoneOffset.UTC))))
                 .isTrue();
     }
 

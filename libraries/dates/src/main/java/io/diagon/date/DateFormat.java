@@ -261,6 +261,7 @@ public final class DateFormat {
 
     /** Uses the first format, or ISO 8601 with an offset if the time does not fit that format. */
     public String format(ZonedDateTime time) {
+        RequestScope.current().spend(patterns.length());
         try {
             return formatter().format(time);
         } catch (DateTimeException | ArithmeticException tooWide) {
