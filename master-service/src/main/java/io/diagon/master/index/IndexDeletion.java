@@ -70,16 +70,16 @@ public final class IndexDeletion {
     static void checkRemovable(ClusterState state, List<IndexMetadata> indices, String verb) {
         IndexCreation.checkNotInSnapshot(state, indices, verb);
         Set<String> uuids = indices.stream().map(IndexMetadata::getUuid).collect(Collectors.toSet());
-        List<String> targets = state.table().recovering().stream()
+        long targets = state.table().recovering().stream()
                 .filter(uuid -> !uuids.contains(uuid))
                 .flatMap(uuid -> state.indexByUuid(uuid).stream())
                 .filter(index -> !index.hasSplit()
                         && uuids.contains(index.getRecoverySource().getIndexUuid()))
-                .map(IndexMetadata::getName)
-                .toList();
-        if (!targets.isEmpty()) {
+                .count();
+        if (targets > 0) { // their names may be hidden from the user
             throw Resize.illegalState("cannot " + verb
-                    + " the source of an unfinished resize; wait for its targets or delete them " + targets);
+                    + " the source of an unfinished resize; wait for its targets or delete them, targets [" + targets
+                    + "]");
         }
     }
 }

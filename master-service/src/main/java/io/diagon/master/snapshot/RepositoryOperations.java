@@ -173,14 +173,14 @@ public final class RepositoryOperations {
     }
 
     private static void checkNotRead(ClusterState state, String uuid) {
-        List<String> readers = RepositoryChanges.readers(state)
+        long readers = RepositoryChanges.readers(state)
                 .filter(index ->
                         index.getRecoverySource().getSnapshot().getUuid().equals(uuid))
-                .map(IndexMetadata::getName)
-                .toList();
-        if (!readers.isEmpty()) {
+                .count();
+        if (readers > 0) { // their names may be hidden from the user
             throw new SearchException(
-                    ErrorCode.SNAPSHOT, "cannot delete a snapshot that indices restore or search " + readers);
+                    ErrorCode.SNAPSHOT,
+                    "cannot delete a snapshot that indices restore or search, indices [" + readers + "]");
         }
     }
 
