@@ -1,7 +1,9 @@
 package io.diagon.cluster;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.ExtensionRegistryLite;
+import com.google.protobuf.WireFormat;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -11,6 +13,7 @@ import io.diagon.protocol.cluster.StateChange;
 import io.diagon.protocol.record.ClusterRecord;
 import io.diagon.protocol.record.RecordBatch;
 import io.diagon.protocol.snapshot.SnapshotState;
+import java.io.IOException;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
@@ -63,9 +66,11 @@ public final class ClusterStateBuilder {
         List<ClusterRecord> published = batch.getRecordsList().stream()
                 .filter(record -> !record.hasSecurityChanged())
                 .toList();
-        return apply(
+        FeatureLevels.requireKnown(batch.getFeatureLevel(), "an entry of the Raft log");
+        ClusterStateBuilder builder = new ClusterStateBuilder(state);
+        batch.getRecordsList().forEach(builder::apply);
+        return builder.build(
                 state,
-                batch,
                 StateChange.newBuilder()
                         .setTerm(term)
                         .setVersion(state.version() + 1)
@@ -76,40 +81,49 @@ public final class ClusterStateBuilder {
                         .build());
     }
 
-    /** Repeats a change that a master has made. */
+    /**
+     * Repeats a change that a master has made. It parses one record at a time: each has a whole mapping, which becomes
+     * garbage if the index keeps its old one.
+     */
     static ClusterState apply(ClusterState state, StateChange change) {
         if (change.getVersion() != state.version() + 1) {
             throw new IllegalArgumentException(
                     "change [" + change.getVersion() + "] does not follow version [" + state.version() + "]");
         }
+        ClusterStateBuilder builder = new ClusterStateBuilder(state);
+        CodedInputStream batch = change.getRecords().newCodedInput();
         try {
-            return apply(state, RecordBatch.parseFrom(change.getRecords()), change);
-        } catch (InvalidProtocolBufferException malformed) {
+            for (int tag = batch.readTag(); tag != 0; tag = batch.readTag()) {
+                if (WireFormat.getTagFieldNumber(tag) == RecordBatch.RECORDS_FIELD_NUMBER) {
+                    builder.apply(batch.readMessage(ClusterRecord.parser(), ExtensionRegistryLite.getEmptyRegistry()));
+                } else {
+                    batch.skipField(tag);
+                }
+            }
+            return builder.build(state, change);
+        } catch (IOException malformed) {
             throw new IllegalArgumentException("change is malformed [" + change.getVersion() + "]", malformed);
         }
     }
 
-    private static ClusterState apply(ClusterState state, RecordBatch batch, StateChange change) {
-        FeatureLevels.requireKnown(batch.getFeatureLevel(), "an entry of the Raft log");
-        ClusterStateBuilder builder = new ClusterStateBuilder(state);
-        batch.getRecordsList().forEach(builder::apply);
+    private ClusterState build(ClusterState state, StateChange change) {
         return new ClusterState(
-                builder.clusterName,
-                builder.clusterUuid,
-                builder.adoptedUuid,
-                builder.lineage,
-                builder.featureLevel,
+                clusterName,
+                clusterUuid,
+                adoptedUuid,
+                lineage,
+                featureLevel,
                 change.getTerm(),
                 change.getVersion(),
-                builder.masterNodeId,
-                builder.nodes,
-                builder.table,
-                builder.persistentSettings,
-                builder.transientSettings,
-                builder.objects,
-                builder.snapshots,
-                builder.secret,
-                state.history().with(new StateHistory.Entry(change, builder.changedIndices)),
+                masterNodeId,
+                nodes,
+                table,
+                persistentSettings,
+                transientSettings,
+                objects,
+                snapshots,
+                secret,
+                state.history().with(new StateHistory.Entry(change, changedIndices)),
                 new DerivedValues());
     }
 

@@ -16,6 +16,11 @@ public final class MessageHeap {
     public static final int OBJECT_BYTES = 48;
 
     private static final int MEMBER_BYTES = 3;
+    /** A list with its wrapper and its first array of ten. */
+    private static final int LIST_BYTES = 104;
+    /** A map with its wrappers and its first table of sixteen. */
+    private static final int MAP_BYTES = 208;
+
     private static final int LARGE_BYTES = 8 << 10;
     /** The first byte of U+0100 in UTF-8. */
     private static final int FIRST_WIDE_LEAD = 0xC4;
@@ -57,8 +62,11 @@ public final class MessageHeap {
 
     private static long objects(Descriptor type, CodedInputStream input) throws IOException {
         long bytes = (long) MEMBER_BYTES * type.toProto().getFieldCount();
-        for (int tag = input.readTag(); tag != 0; tag = input.readTag()) {
+        for (int last = 0, tag = input.readTag(); tag != 0; last = tag, tag = input.readTag()) {
             FieldDescriptor field = type.findFieldByNumber(WireFormat.getTagFieldNumber(tag));
+            if (tag != last && field != null && field.isRepeated()) {
+                bytes += field.isMapField() ? MAP_BYTES : LIST_BYTES;
+            }
             boolean isObject = WireFormat.getTagWireType(tag) == WireFormat.WIRETYPE_LENGTH_DELIMITED;
             bytes += isObject ? OBJECT_BYTES : 0;
             if (isObject && field != null && field.getType() == FieldDescriptor.Type.MESSAGE) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.within;
 
 import io.diagon.protocol.cluster.UpdateAliasesCommand;
+import io.diagon.protocol.mapping.FieldMapping;
 import java.util.Collections;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +21,14 @@ class MessageHeapTest {
                 .build();
 
         assertThat(MessageHeap.of(action) - action.getSerializedSize()).isCloseTo(width * length, within(1000L));
+    }
+
+    @Test
+    void aShortListCountsItsEmptyPlaces() {
+        FieldMapping plain = FieldMapping.newBuilder().setName("a").build();
+        FieldMapping withList = FieldMapping.newBuilder().addCopyTo("a").build();
+
+        assertThat(MessageHeap.of(withList)).isGreaterThan(MessageHeap.of(plain) + 10 * Integer.BYTES);
     }
 
     @Test

@@ -57,7 +57,7 @@ public final class IndexChanges {
                 throw Resize.illegalState(
                         "the mapping of [" + index.getName() + "] cannot change during an unfinished resize");
             }
-            addedBytes += MessageHeap.of(merged) - MessageHeap.of(index.getMapping());
+            addedBytes += MessageHeap.of(merged); // the old mapping stays in the heap
             StateLimits.requireRoomToDecide(addedBytes);
             long version = index.getMappingVersion() + 1;
             // The new index of a split gets the same documents, so it needs the same fields.
@@ -97,8 +97,10 @@ public final class IndexChanges {
                 }
                 var _ = SimilaritySettings.parse(settings);
                 records.addAll(withSettings(state, index, settings, nowMillis));
-                addedBytes += StateSize.of(records.getLast().getIndexPut()).bytes()
-                        - StateSize.of(before).bytes();
+                addedBytes += StateSize.partsOf(records.getLast().getIndexPut()).stream()
+                        .filter(part -> !StateSize.partsOf(before).contains(part))
+                        .mapToLong(StateSize::heapOf)
+                        .sum();
                 StateLimits.requireRoomToDecide(addedBytes);
             }
         }

@@ -276,7 +276,8 @@ public final class StateLimits {
     /** Ends a decision on many indices that would fill the heap before {@link #check} sees it. */
     static void requireRoomToDecide(long addedBytes) {
         if (addedBytes > Runtime.getRuntime().maxMemory() / 4) {
-            throw exceeded("this action would add more than [" + addedBytes + "] bytes to the cluster state");
+            throw exceeded("this action would add more than [" + addedBytes
+                    + "] bytes to the cluster state; change fewer indices at a time");
         }
     }
 
