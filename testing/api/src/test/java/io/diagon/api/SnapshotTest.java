@@ -343,7 +343,9 @@ class SnapshotTest extends SharedClusterTest {
         assertThat(contents("mounted")).isEqualTo(contents("remote"));
         assertThat(json("GET", "/mounted/_doc/7", "").at("/_source/n").asInt()).isEqualTo(7);
         assertThatThrownBy(() -> send("PUT", "/mounted/_doc/7", "{}")).hasMessageContaining("cluster_block_exception");
-        assertThatThrownBy(() -> send("DELETE", "/_snapshot/remote/s", "")).hasMessageContaining("mounted");
+        assertThatThrownBy(() -> send("DELETE", "/_snapshot/remote/s", ""))
+                .hasMessageContaining("restore or search")
+                .hasMessageNotContaining("mounted");
         send("POST", "/mounted/_close", "");
         send("POST", "/mounted/_open", "");
         assertThat(contents("mounted")).isEqualTo(contents("remote"));
