@@ -28,8 +28,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The jobs of the policies for indices and snapshots. The front decides when they run, and holds only names. Its worker
- * reads the policies and takes their steps. Thread-safe.
+ * The jobs of the policies for indices and snapshots. The front decides when they run, and its worker takes their
+ * steps. The front parses each version of a snapshot policy once, on one thread, for a gauge. Thread-safe.
  */
 public final class PolicyJobs {
     /** Ends a run in a policy whose transitions form a cycle. */
