@@ -35,7 +35,7 @@ final class FrontScope extends RequestScope implements ClusterStateWatcher.Reade
     private static final long STEP = 64 << 10;
 
     private static final long STEPS_PER_READING = 4 << 10;
-    /** A reading takes about 70 ns. It also follows so many calls, so a loop is measured whatever it spends. */
+    /** The scope also reads the clock after this many calls. So it measures a loop that spends too few steps. */
     private static final int CALLS_PER_READING = 32;
 
     private static final long MAX_BUSY_NANOS = Duration.ofMillis(400).toNanos();

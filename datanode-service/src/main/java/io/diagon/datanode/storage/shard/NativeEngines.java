@@ -49,8 +49,8 @@ public final class NativeEngines implements EngineProvider {
     }
 
     /**
-     * The engine measures the resident memory of the process, and the JVM asks nobody before its heap grows. A heap
-     * that is too large for its container reserves only a part, so that the node works while the heap is small.
+     * The engine limits the resident memory of the process. The heap grows without this check, so the limit reserves
+     * its growth. The reserve is at most a quarter of the limit, so a node with an oversized heap still takes writes.
      */
     @Override
     public void followHeap() {
