@@ -165,7 +165,8 @@ final class FrontScope extends RequestScope implements ClusterStateWatcher.Reade
         }
     }
 
-    private void startMove() {
+    /** Cancels the request unless it must stay. It then starts again in the worker. */
+    void startMove() {
         if (state.compareAndSet(State.MAY_MOVE, State.MOVES)) {
             Thread.startVirtualThread(memory::abandon); // the caller may hold locks
         }
@@ -206,7 +207,7 @@ final class FrontScope extends RequestScope implements ClusterStateWatcher.Reade
     @Override
     public void spend(long steps) {
         if (isInFront()) {
-            if (!trySpend(steps)) {
+            if (isCancelled() || !trySpend(steps)) {
                 requireWorker();
             }
         } else if (Thread.currentThread().isVirtual() && spent.addAndGet(steps) > FrontBudget.OF_REQUEST) {

@@ -40,7 +40,7 @@ import org.slf4j.MDC;
  * the error, and records metrics. The file has over 400 lines, because all these steps share the state of a
  * request.
  */
-final class RestDispatcher {
+final class RestDispatcher implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RestDispatcher.class);
     /**
      * A platform thread waits for the worker in the kernel. A virtual one also wakes two pollers and a carrier,
@@ -71,6 +71,14 @@ final class RestDispatcher {
         this.cors = cors;
         this.routes = routes;
         this.metrics = metrics;
+        if (worker != null) {
+            turns.watchCarriers();
+        }
+    }
+
+    @Override
+    public void close() {
+        turns.close();
     }
 
     boolean hasWorker() {
@@ -405,6 +413,9 @@ final class RestDispatcher {
          */
         private void inContext(Runnable work) {
             try (var _ = opaqueId == null ? null : MDC.putCloseable("opaque_id", opaqueId)) {
+                if (move != null && scope instanceof FrontScope front && turns.isSlow(login.user())) {
+                    front.startMove();
+                }
                 CurrentUser.run(body.memory().user(), () -> scope.run(() -> trace.run(work)));
             }
         }

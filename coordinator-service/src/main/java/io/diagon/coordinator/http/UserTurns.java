@@ -11,7 +11,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Queue;
 import java.util.SequencedMap;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -19,12 +22,14 @@ import java.util.concurrent.TimeUnit;
  * take their work in the order of its arrival. So a user with hundreds of connections would delay each step of another
  * one, also of a TLS handshake, by hundreds of steps. Thread-safe.
  */
-final class UserTurns {
+final class UserTurns implements AutoCloseable {
     /** After so much work, an event loop looks at its sockets again. Calls within this time share their writes. */
     private static final long SLICE_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
-    /** Only work that {@linkplain FrontScope#spend spends} too little can hold an event loop for this CPU time. */
+    /** Only work that {@linkplain FrontScope#spend spends} too little can hold a thread for this time. */
     private static final Duration SLOW_STEP = Duration.ofSeconds(1);
+    /** A virtual thread has no clock of CPU time. Its step is slow if so many checks in a row find it runnable. */
+    private static final int CHECKS_OF_SLOW_STEP = 5;
 
     private static final Duration SLOW_USER_TIME = Duration.ofMinutes(1);
     private static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
@@ -38,6 +43,10 @@ final class UserTurns {
     /** Guarded by this. While it has steps, exactly one new thread waits for a carrier. */
     private final Steps blocking = new Steps();
 
+    private final Set<Started> started = ConcurrentHashMap.newKeySet();
+    private final ScheduledExecutorService watchdog = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("diagon-carriers").daemon().factory());
+
     UserTurns() {
         this(SLOW_STEP);
     }
@@ -46,9 +55,28 @@ final class UserTurns {
         this.slowNanos = slowStep.toNanos();
     }
 
+    /** Adds {@link Carriers} for slow steps on virtual threads and marks their users, until {@link #close}. */
+    void watchCarriers() {
+        Carriers carriers = new Carriers();
+        long nanos = slowNanos / (CHECKS_OF_SLOW_STEP - 1);
+        var _ = watchdog.scheduleWithFixedDelay(
+                () -> {
+                    boolean lacksCarriers = carriers.adjust();
+                    started.forEach(step -> step.check(lacksCarriers));
+                },
+                nanos,
+                nanos,
+                TimeUnit.NANOSECONDS);
+    }
+
+    @Override
+    public void close() {
+        watchdog.shutdownNow();
+    }
+
     /**
-     * Whether a recent step of the user has held an event loop. Then the user's requests start in the worker, so slow
-     * code that no limit knows costs the others one step, and not one for each connection.
+     * Whether a recent step of the user has held an event loop or a carrier. Then the user's requests move to the
+     * worker, so slow code that no limit knows costs the others a few steps, and not one for each connection.
      */
     boolean isSlow(String user) {
         return slowUsers.getIfPresent(user) != null;
@@ -65,7 +93,7 @@ final class UserTurns {
 
     /** Runs a step on a virtual thread of its own. */
     void start(String user, Runnable step) {
-        if (addBlocking(user, step)) {
+        if (addBlocking(user, () -> new Started(user).run(step))) {
             Thread.startVirtualThread(this::runBlocking);
         }
     }
@@ -87,6 +115,35 @@ final class UserTurns {
             Thread.startVirtualThread(this::runBlocking);
         }
         step.run();
+    }
+
+    /** A step on the virtual thread that creates this object. */
+    private final class Started {
+        private final Thread thread = Thread.currentThread();
+        private final String user;
+        /** Used only by the watchdog. */
+        private int busyChecks;
+
+        Started(String user) {
+            this.user = user;
+        }
+
+        void run(Runnable step) {
+            started.add(this);
+            try {
+                step.run();
+            } finally {
+                started.remove(this);
+            }
+        }
+
+        /** A thread that waits for a carrier is runnable too. Its user then only uses the worker for a minute. */
+        void check(boolean lacksCarriers) {
+            busyChecks = lacksCarriers && thread.getState() == Thread.State.RUNNABLE ? busyChecks + 1 : 0;
+            if (busyChecks >= CHECKS_OF_SLOW_STEP) {
+                slowUsers.put(user, true);
+            }
+        }
     }
 
     /** Used only by its event loop. */

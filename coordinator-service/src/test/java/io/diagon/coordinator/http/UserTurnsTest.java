@@ -3,6 +3,7 @@ package io.diagon.coordinator.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.diagon.testing.Poll;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
@@ -10,6 +11,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import jdk.management.VirtualThreadSchedulerMXBean;
 import org.junit.jupiter.api.Test;
 
 class UserTurnsTest {
@@ -46,6 +49,34 @@ class UserTurnsTest {
 
         assertThat(strict.isSlow("slow")).isTrue();
         assertThat(strict.isSlow("other")).isFalse();
+    }
+
+    @Test
+    void endlessStepsOnAllCarriersStopNobodyAndMarkTheirUser() throws InterruptedException {
+        int carriers = Runtime.getRuntime().availableProcessors();
+        CountDownLatch spinning = new CountDownLatch(carriers);
+        CountDownLatch answered = new CountDownLatch(1);
+        AtomicBoolean isOver = new AtomicBoolean();
+        try (UserTurns strict = new UserTurns(Duration.ofMillis(100))) {
+            for (int i = 0; i < carriers; i++) {
+                strict.start("slow", () -> {
+                    spinning.countDown();
+                    while (!isOver.get()) {}
+                });
+            }
+            spinning.await();
+            strict.watchCarriers();
+            strict.start("other", answered::countDown);
+
+            Poll.until("the other user is answered", () -> answered.getCount() == 0);
+            Poll.until("the slow user is marked", () -> strict.isSlow("slow"));
+            assertThat(strict.isSlow("other")).isFalse();
+            isOver.set(true);
+            var scheduler = ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
+            Poll.until("the further carriers are gone", () -> scheduler.getParallelism() == carriers);
+        } finally {
+            isOver.set(true);
+        }
     }
 
     @Test

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
@@ -38,11 +39,16 @@ public final class PlantedFaults implements ClassFileTransformer {
     static final List<String> FAULTS = List.of("loop", "array", "leak", "stack");
 
     private static final Set<String> PLACES =
-            Set.of("CBORParser", "JsonFunctions", "TextOperations", "GermanLightStemmer");
+            Set.of("CBORParser", "JsonFunctions", "TextOperations", "GermanLightStemmer", "DateMathNames");
     private static final ClassDesc SELF = ClassDesc.of(PlantedFaults.class.getName());
     private static final MethodTypeDesc TAKES_OBJECT =
             MethodTypeDesc.of(ConstantDescs.CD_void, ConstantDescs.CD_Object);
     private static final Queue<Object> LEAKED = new ConcurrentLinkedQueue<>();
+
+    /** A fault for the front, whose threads cannot be ended. All its loops stop 20 s after the first one began. */
+    static final String LONG_LOOP = "long";
+
+    private static final AtomicLong END_OF_LONG_LOOPS = new AtomicLong();
 
     static String marker(String fault) {
         return "qplanted" + fault;
@@ -135,6 +141,10 @@ public final class PlantedFaults implements ClassFileTransformer {
         String text = value instanceof char[] buffer
                 ? new String(buffer, 0, Math.min(buffer.length, 16))
                 : value instanceof String string ? string : "";
+        if (text.startsWith(marker(LONG_LOOP))) {
+            END_OF_LONG_LOOPS.compareAndSet(0, System.currentTimeMillis() + 20_000);
+            while (System.currentTimeMillis() < END_OF_LONG_LOOPS.get()) {}
+        }
         for (String fault : FAULTS) {
             while (text.startsWith(marker(fault))) {
                 switch (fault) {

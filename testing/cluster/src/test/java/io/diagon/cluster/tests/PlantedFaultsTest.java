@@ -305,6 +305,29 @@ class PlantedFaultsTest {
                 text -> sender.send("PUT", "/" + name + "/_doc/1?pipeline=" + name, "{\"text\": \"" + text + "\"}"));
     }
 
+    /** Small administration runs on the virtual threads of the front. Their carriers are far fewer than 40. */
+    @Test
+    void inTheFront() {
+        sender.get("/_plugins/_security/authinfo");
+        String path = "/" + PlantedFaults.marker(PlantedFaults.LONG_LOOP) + "/_settings";
+        List<CompletableFuture<Response>> responses = IntStream.range(0, 40)
+                .mapToObj(_ ->
+                        CompletableFuture.supplyAsync(() -> sender.send("GET", path, ""), Thread::startVirtualThread))
+                .toList();
+
+        Poll.until(
+                "more requests run than there are processors",
+                () -> cluster.rest()
+                                .get("/_tasks?actions=*settings*&group_by=none")
+                                .path("tasks")
+                                .size()
+                        > Runtime.getRuntime().availableProcessors());
+        other.get("/other/_mapping");
+
+        assertThat(responses).noneMatch(CompletableFuture::isDone);
+        assertThat(responses).map(response -> response.join().status()).isSubsetOf(403, 429);
+    }
+
     /** The sender returns to the shared worker after ten minutes. */
     @Test
     void aSenderEndsWorkersForTenMinutes() {
