@@ -48,7 +48,7 @@ using diagon::Error;
 using diagon::ErrorCode;
 using diagon::MemoryOwner;
 
-constexpr size_t kMaxErrorBytes = 64 << 10;
+constexpr size_t kMaxErrorBytes = 16 << 10;
 thread_local std::string last_error;
 
 // Maps handles to objects. A handle is a slot (low 32 bits) and how often the slot was used (high 32 bits), so that a

@@ -31,7 +31,6 @@ final class NativeCall implements AutoCloseable {
     /** sizeof(diagon_buffer): an address and a length. */
     private static final int BUFFER_BYTES = 16;
 
-    private static final int ERROR_CAPACITY = 16 * 1024;
     /** The part of a block that arguments leave free for the answer. */
     private static final int ANSWER_BYTES = CallMemory.BLOCK_BYTES / 2;
 
@@ -166,11 +165,11 @@ final class NativeCall implements AutoCloseable {
             return;
         }
         try (Arena place = Arena.ofConfined()) {
-            MemorySegment message = place.allocate(ERROR_CAPACITY);
-            long length = Math.min(DiagonLibrary.diagon_last_error(message.address(), ERROR_CAPACITY), ERROR_CAPACITY);
-            ByteBuffer text = message.asSlice(0, Math.max(0, length)).asByteBuffer();
+            MemorySegment message = place.allocate(DiagonLibrary.diagon_last_error(0, 0));
+            var _ = DiagonLibrary.diagon_last_error(message.address(), message.byteSize());
             throw new SearchException(
-                    ErrorCode.of(code), StandardCharsets.UTF_8.decode(text).toString());
+                    ErrorCode.of(code),
+                    StandardCharsets.UTF_8.decode(message.asByteBuffer()).toString());
         }
     }
 

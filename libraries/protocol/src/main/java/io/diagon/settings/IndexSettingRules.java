@@ -148,12 +148,7 @@ public final class IndexSettingRules {
     }
 
     private static void requireLength(Map<String, String> settings, String prefix, int limit) {
-        long length = settings.entrySet().stream()
-                .filter(setting -> setting.getKey().startsWith(prefix))
-                .mapToLong(setting ->
-                        (long) setting.getKey().length() + setting.getValue().length())
-                .sum();
-        if (length > limit) {
+        if (Setting.characters(settings, prefix) > limit) {
             throw invalid("the settings [" + prefix + "*] have more than [" + limit + "] characters together");
         }
     }

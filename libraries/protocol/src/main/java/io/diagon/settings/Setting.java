@@ -53,4 +53,13 @@ public record Setting<T>(String name, String defaultText, boolean dynamic, Value
         }
         return defaultValue;
     }
+
+    /** The length of all names with this prefix, and of their values. */
+    public static long characters(Map<String, String> settings, String prefix) {
+        return settings.entrySet().stream()
+                .filter(setting -> setting.getKey().startsWith(prefix))
+                .mapToLong(setting ->
+                        (long) setting.getKey().length() + setting.getValue().length())
+                .sum();
+    }
 }

@@ -7,6 +7,7 @@ import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.UpdateClusterSettingsCommand;
 import io.diagon.protocol.record.ClusterRecord;
 import io.diagon.settings.ClusterSettings;
+import io.diagon.settings.Setting;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -51,7 +52,7 @@ public final class ClusterSettingsChange {
         settings.putAll(put);
         // Version 1.0 had no limits, and its settings must remain changeable.
         if (settings.size() > Math.max(MAX_SETTINGS, current.size())
-                || characters(settings) > Math.max(MAX_CHARACTERS, characters(current))) {
+                || Setting.characters(settings, "") > Math.max(MAX_CHARACTERS, Setting.characters(current, ""))) {
             throw new SearchException(
                     ErrorCode.SETTINGS,
                     "a cluster may have at most [" + MAX_SETTINGS + "] " + scope + " settings, with [" + MAX_CHARACTERS
@@ -63,12 +64,5 @@ public final class ClusterSettingsChange {
                         new SearchException(ErrorCode.SETTINGS, scope + " setting [" + name + "], not recognized"))
                 .parse(value));
         return settings;
-    }
-
-    private static long characters(Map<String, String> settings) {
-        return settings.entrySet().stream()
-                .mapToLong(setting ->
-                        setting.getKey().length() + setting.getValue().length())
-                .sum();
     }
 }
