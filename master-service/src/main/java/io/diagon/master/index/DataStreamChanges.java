@@ -126,12 +126,12 @@ final class DataStreamChanges {
 
     /** A data stream needs a template for its next rollover. */
     static void checkTemplates(ClusterState before, ClusterState after) {
-        List<String> orphans = DataStreams.matching(before, List.of("*")).stream()
+        long orphans = DataStreams.matching(before, List.of("*")).stream()
                 .filter(name -> DataStreams.template(before, name).isPresent()
                         && DataStreams.template(after, name).isEmpty())
-                .toList();
-        if (!orphans.isEmpty()) {
-            throw invalid("the change would leave data streams without a matching template " + orphans);
+                .count();
+        if (orphans > 0) { // their names may be hidden from the user
+            throw invalid("the change would leave [" + orphans + "] data streams without a matching template");
         }
     }
 }

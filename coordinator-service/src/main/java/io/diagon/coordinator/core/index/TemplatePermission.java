@@ -41,6 +41,7 @@ final class TemplatePermission {
         return List.of(
                 template.getIndexPatternsList(),
                 template.getPriority(),
+                template.getTimestampField(),
                 template.getComposedOfList(),
                 template.getDefinition().getAliasesMap());
     }
