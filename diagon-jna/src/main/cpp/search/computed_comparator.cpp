@@ -9,7 +9,7 @@ class ComputedComparator final : public FieldComparator {
  public:
   ComputedComparator(const v1::SortField& sort, const QueryContext& context)
       : program_(sort.computed(), context),
-        result_(program_.checked(program_.size() - 1)),
+        result_(program_.checked_number(program_.size() - 1)),
         flip_(sort.descending() ? -1 : 0) {}
 
   std::unique_ptr<SegmentSortKeys> segment(size_t index) const override { return std::make_unique<Keys>(*this, index); }

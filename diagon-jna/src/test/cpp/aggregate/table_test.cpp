@@ -7,6 +7,7 @@
 #include <sstream>
 
 #include "base/hash.h"
+#include "diagon/v1/restriction.pb.h"
 #include "query/scorer.h"
 #include "search/search.h"
 #include "search/slices.h"
@@ -286,6 +287,39 @@ TEST_F(TableTest, FewOrAllTextsOfSeveralSegmentsHaveTheirOwnHashes) {
     for (std::string text; texts >> text;) hashes.insert(std::to_string(static_cast<int64_t>(murmur3_64(text))) + " ");
     measure.set_as_hashes(true);
     EXPECT_EQ(rows_of(spec)[0][0], std::accumulate(hashes.begin(), hashes.end(), std::string()));
+  }
+}
+
+// Another cluster sends its own plans, and gets the shard's response as it is.
+TEST_F(TableTest, NoPlanTellsTheTextsOfHiddenDocuments) {
+  auto fill = [](fuzz::TemporaryShard& shard, unsigned texts) {
+    shard.add(0, 2400, [texts](unsigned i) {
+      const std::string text = "\"t" + std::to_string(i % texts) + "x\"";
+      return i % 8 == 0 ? document(5001 + i) : "{\"tag\":" + text + ",\"column\":" + text + "}";
+    });
+  };
+  fuzz::TemporaryShard few(fuzz::every_field()), many(fuzz::every_field());
+  fill(few, 1);
+  fill(many, 2400);
+  v1::ReadRestriction role;
+  role.mutable_documents()->mutable_exists()->set_field("flag");
+  for (int round = 0; round < test_volume(1000, 50'000); ++round) {
+    v1::ShardSearchRequest request = generator_.search();
+    request.set_restriction(role.SerializeAsString());
+    auto& table = *request.mutable_aggregations(0)->mutable_table();
+    const uint32_t text = add_step(table, "tag", v1::Step::TEXT);
+    if (round % 4 == 0) table.mutable_measures()->rbegin()->set_step(text);
+    if (round % 16 == 1) table.mutable_measures()->rbegin()->set_filter(text);
+    if (round % 16 == 2) *request.mutable_sort(0)->mutable_computed() = table.program();
+    if (round % 16 == 3) *request.mutable_query()->mutable_computed() = table.program();
+    auto answer = [&](fuzz::TemporaryShard& shard) -> std::string {
+      try {
+        return search(*shard->snapshot(), request.SerializeAsString(), 0, 0, nullptr);
+      } catch (const Error& error) {
+        return error.what();
+      }
+    };
+    ASSERT_EQ(answer(few), answer(many)) << round;
   }
 }
 

@@ -34,7 +34,7 @@ uint32_t max_group_of(const std::vector<ShardValues>& keys) {
 }
 
 bool has_mostly_unique_texts(const v1::Step& step, const Snapshot& snapshot) {
-  if (step.type() != v1::Step::TEXT || step.field().empty()) return false;
+  if (step.type() != v1::Step::TEXT || step.field().empty() || snapshot.hides_documents()) return false;
   uint64_t docs = 0;
   for (size_t i = 0; i < snapshot.segment_count(); ++i) {
     if (const Column* column = snapshot.segment(i).column(step.field())) docs += column->docs_with_value;
@@ -106,7 +106,9 @@ void GroupsAggregator::estimate_groups(uint32_t doc) {
   const uint64_t repetitions = added_rows_ - std::min<uint64_t>(added_rows_, table_.size());
   has_estimate_ = true;
   has_unique_keys_ = std::min<uint64_t>(max_group_, added_rows_ * added_rows_ / (2 * repetitions + 1)) >= rows;
-  defers_rows_ = has_unique_keys_ && measures_.only_count() && table_.can_defer() && rows <= max_deferred_rows();
+  // Deferred groups get the order of their hashes, which would tell the ordinals among hidden texts.
+  defers_rows_ = has_unique_keys_ && measures_.only_count() && table_.can_defer() && rows <= max_deferred_rows() &&
+                 !shard.hides_documents();
   if (defers_rows_)
     table_.reserve_deferred(rows + rows / 8);
   else if (has_unique_keys_)

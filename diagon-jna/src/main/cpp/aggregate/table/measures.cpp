@@ -10,7 +10,8 @@ Measures::Measures(const v1::TableAggregation& spec, Program& program, uint32_t 
     : spec_(spec), program_(program) {
   for (const Spec& each : spec.measures()) {
     Entry& entry = entries_.emplace_back(Entry{each});
-    if (each.has_filter()) program.checked(each.filter());
+    if (each.has_filter()) program.checked_number(each.filter());
+    if (each.function() == Spec::SUM) program.checked_number(each.step());
     if (each.function() != Spec::COUNT && each.function() != Spec::FIRST)
       entry.operand.emplace(program, each.step(), context);
     only_count_ &= each.function() == Spec::COUNT && !each.has_filter();

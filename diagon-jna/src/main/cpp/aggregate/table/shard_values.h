@@ -17,6 +17,8 @@ class ShardValues {
     if (!program.spec(step).field().empty()) ordinals_ = &context.snapshot.ordinals(program.spec(step).field());
     bounds.min = 0;
     bounds.max = ordinals_ == nullptr ? 0 : std::max(ordinals_->size(), 1u) - 1;
+    // The bounds choose arrays, and so the order and the sizes in a response. They must not count hidden texts.
+    if (context.snapshot.hides_documents()) bounds.max = UINT32_MAX;
   }
 
   // Null for numbers.

@@ -49,6 +49,11 @@ uint32_t Program::checked(uint32_t step) const {
   return step;
 }
 
+uint32_t Program::checked_number(uint32_t step) const {
+  if (spec(checked(step)).type() == v1::Step::TEXT) reject_argument("a result of the program has the wrong type");
+  return step;
+}
+
 void Program::add(const v1::Step& spec) {
   if (spec.operands_size() != operand_count(spec.op()) || !v1::Step::Type_IsValid(spec.type()) ||
       (spec.type() == v1::Step::TEXT && spec.op() != v1::Step::FIELD))
@@ -108,7 +113,7 @@ StepBounds Program::open_field(v1::Step& spec) const {
     all.max = std::max(all.max, normalized(*column, column->max));
   }
   // The bounds choose arrays, so the memory of a request would tell hidden values.
-  if (kind != Column::Kind::kOrdinal && hides_documents_) return {};
+  if (hides_documents_) return {};
   return all.min > all.max ? StepBounds{0, 0, true} : all;
 }
 

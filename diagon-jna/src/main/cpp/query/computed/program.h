@@ -26,6 +26,8 @@ class Program {
   uint32_t size() const noexcept { return static_cast<uint32_t>(steps_.size()); }
   // Returns the number, or fails with kIllegalArgument if no step has it. All other methods need a valid one.
   uint32_t checked(uint32_t step) const;
+  // The same for a step whose values are used as they are. The ordinal of a text would count the hidden texts.
+  uint32_t checked_number(uint32_t step) const;
   const v1::Step& spec(uint32_t step) const noexcept { return steps_[step].spec; }
   // The bounds in the whole shard. Those of a text say only whether it may be null.
   const StepBounds& bounds(uint32_t step) const noexcept { return steps_[step].bounds; }

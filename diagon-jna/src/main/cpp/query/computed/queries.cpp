@@ -30,7 +30,7 @@ class DocRangeScorer final : public WindowScorer {
 
 WeightPtr compile_computed(Compiler& compiler, const v1::Program& spec) {
   auto program = std::make_shared<Program>(spec, compiler.context());
-  const uint32_t result = program->checked(program->size() - 1);
+  const uint32_t result = program->checked_number(program->size() - 1);
   auto scorer = [&snapshot = compiler.snapshot(), program, result](size_t segment) -> std::unique_ptr<Scorer> {
     auto verify = [program, result, segment](uint32_t* docs, double*, uint32_t count) {
       program->begin_segment(segment);
