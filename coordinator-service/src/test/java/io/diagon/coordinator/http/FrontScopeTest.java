@@ -158,6 +158,11 @@ class FrontScopeTest {
     }
 
     @Test
+    void aLongTextInADefinitionMoves() {
+        assertThat(moves(() -> Json.parse(ByteString.copyFromUtf8('"' + "a".repeat(70_000) + '"')))).isTrue();
+    }
+
+    @Test
     void anIntricateFilterOfAnAliasMoves() {
         ByteString filter = ByteString.copyFromUtf8("[" + "\"a\",".repeat(2000) + "1]");
         IndexMetadata index = IndexMetadata.newBuilder()

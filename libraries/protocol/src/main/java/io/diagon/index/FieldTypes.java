@@ -79,18 +79,25 @@ public final class FieldTypes {
 
     /** The field with this path. Does not find those for the ids of parents, whose names have a {@code #}. */
     public static @Nullable FieldMapping find(List<FieldMapping> fields, String path) {
+        return find(fields, path, 0);
+    }
+
+    /** A copy of the rest of the path at each level would multiply a long one. */
+    private static @Nullable FieldMapping find(List<FieldMapping> fields, String path, int start) {
         RequestScope scope = RequestScope.current();
         scope.spend(fields.size());
         for (FieldMapping field : fields) {
-            String name = field.getName();
-            if (path.equals(name)) {
+            if (!path.startsWith(field.getName(), start)) {
+                continue;
+            }
+            int end = start + field.getName().length();
+            if (end == path.length()) {
                 scope.spend(isObject(field.getType()) ? 0 : field.getSerializedSize());
                 return field;
             }
-            if (path.startsWith(name) && path.charAt(name.length()) == '.') {
-                String rest = path.substring(name.length() + 1);
-                FieldMapping inner = find(field.getPropertiesList(), rest);
-                inner = inner == null ? find(field.getFieldsList(), rest) : inner;
+            if (path.charAt(end) == '.') {
+                FieldMapping inner = find(field.getPropertiesList(), path, end + 1);
+                inner = inner == null ? find(field.getFieldsList(), path, end + 1) : inner;
                 if (inner != null) {
                     return inner;
                 }

@@ -1,5 +1,7 @@
 package io.diagon.master.index;
 
+import com.google.common.base.Splitter;
+import io.diagon.index.FieldTypes;
 import static io.diagon.error.SearchException.invalid;
 
 import com.google.common.base.CharMatcher;
@@ -70,7 +72,7 @@ final class DataStreamChanges {
         if (index.getAliasesCount() > 0) {
             checkLevelOfAliases(state);
         }
-        FieldMapping timestamp = IndexCreation.findField(index.getMapping().getPropertiesList(), timestampField);
+        FieldMapping timestamp = FieldTypes.find(index.getMapping().getPropertiesList(), timestampField);
         if (timestamp == null
                 || (timestamp.getType() != FieldType.DATE && timestamp.getType() != FieldType.DATE_NANOS)) {
             throw invalid("the timestamp field must be of type [date] or [date_nanos] [" + timestampField + "]");
@@ -79,17 +81,12 @@ final class DataStreamChanges {
     }
 
     private static FieldMapping dateField(String path) {
-        int dot = path.indexOf('.');
-        return dot < 0
-                ? FieldMapping.newBuilder()
-                        .setName(path)
-                        .setType(FieldType.DATE)
-                        .build()
-                : FieldMapping.newBuilder()
-                        .setName(path.substring(0, dot))
-                        .setType(FieldType.OBJECT)
-                        .addProperties(dateField(path.substring(dot + 1)))
-                        .build();
+        List<String> names = Splitter.on('.').splitToList(path).reversed();
+        FieldMapping.Builder field = FieldMapping.newBuilder().setName(names.getFirst()).setType(FieldType.DATE);
+        for (String name : names.subList(1, names.size())) {
+            field = FieldMapping.newBuilder().setName(name).setType(FieldType.OBJECT).addProperties(field);
+        }
+        return field.build();
     }
 
     /**

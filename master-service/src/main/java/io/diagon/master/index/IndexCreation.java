@@ -1,5 +1,6 @@
 package io.diagon.master.index;
 
+import io.diagon.index.FieldTypes;
 import static io.diagon.error.SearchException.invalid;
 
 import io.diagon.cluster.ClusterBlocks;
@@ -266,7 +267,7 @@ public final class IndexCreation {
             throw invalid("an index may be sorted by at most [" + MAX_SORT_FIELDS + "] fields");
         }
         for (IndexSortField sort : fields) {
-            FieldMapping field = findField(mapping.getPropertiesList(), sort.getField());
+            FieldMapping field = FieldTypes.find(mapping.getPropertiesList(), sort.getField());
             if (field == null) {
                 throw invalidSort("unknown index sort field", sort);
             }
@@ -281,19 +282,5 @@ public final class IndexCreation {
 
     private static SearchException invalidSort(String reason, IndexSortField sort) {
         return invalid(reason + ":[" + sort.getField() + "]");
-    }
-
-    static @Nullable FieldMapping findField(List<FieldMapping> fields, String path) {
-        for (FieldMapping field : fields) {
-            if (field.getName().equals(path)) {
-                return field;
-            }
-            if (path.startsWith(field.getName() + ".")) {
-                String rest = path.substring(field.getName().length() + 1);
-                FieldMapping child = findField(field.getPropertiesList(), rest);
-                return child != null ? child : findField(field.getFieldsList(), rest);
-            }
-        }
-        return null;
     }
 }

@@ -74,6 +74,7 @@ final class UserCommands {
         Change change = new Change();
         unreported.add(change);
         try {
+            CommandTexts.check(command);
             while (true) {
                 ClusterState after = executor.apply(state -> change.admit(state, decider.decide(state)));
                 if (change.hasRoom) {

@@ -1,5 +1,7 @@
 package io.diagon.master.rpc;
 
+import io.diagon.protocol.mapping.FieldMapping;
+import io.diagon.protocol.mapping.IndexMapping;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -75,10 +77,24 @@ class UserCommandsTest {
                 .hasMessageContaining("too large for the heap");
     }
 
+    private static ClusterCommand withMapping(IndexMapping.Builder mapping) {
+        ClusterCommand.Builder command = ClusterCommand.newBuilder();
+        command.getCreateIndexBuilder().setMapping(mapping);
+        return command.build();
+    }
+
+    @Test
+    void aLongPathIsRefusedBeforeItsDecision() {
+        ClusterCommand command = withMapping(IndexMapping.newBuilder()
+                .addProperties(FieldMapping.newBuilder().setAliasPath("a.".repeat(35_000))));
+
+        assertThatThrownBy(() -> commands.execute("ann", command, _ -> Decision.NOTHING, _ -> state))
+                .hasMessageContaining("characters [alias_path]");
+    }
+
     @Test
     void thePendingCommandsOfOneUserLeaveRoomForAnother() {
-        ClusterCommand large =
-                ClusterCommand.newBuilder().setClusterUuid("x".repeat(130_000)).build();
+        ClusterCommand large = withMapping(IndexMapping.newBuilder().setMeta(ByteString.copyFrom(new byte[130_000])));
         var _ = commands.execute("ann", large, _ -> Decision.NOTHING, decider -> {
             assertThatThrownBy(() -> execute("ann", Decision.NOTHING)).hasMessageContaining("only a share");
             execute("bob", Decision.NOTHING);

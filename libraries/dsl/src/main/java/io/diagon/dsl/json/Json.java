@@ -265,21 +265,21 @@ public record Json(Kind kind, Map<String, Json> members, List<Json> elements, St
     /** Returns the values at a path such as {@code user.name}, also those in arrays and under names with dots. */
     public List<Json> valuesAt(String path) {
         List<Json> values = new ArrayList<>();
-        collect(this, path, values);
+        collect(this, path, 0, values);
         return values;
     }
 
-    private static void collect(Json value, String path, List<Json> values) {
+    /** @param start of the rest of the path. A copy at each level would multiply a long path */
+    private static void collect(Json value, String path, int start, List<Json> values) {
         if (value.isArray()) {
-            value.elements.forEach(element -> collect(element, path, values));
-        } else if (path.isEmpty() && !value.isNull()) {
+            value.elements.forEach(element -> collect(element, path, start, values));
+        } else if (start >= path.length() && !value.isNull()) {
             values.add(value);
         } else if (value.isObject()) {
             value.members.forEach((name, member) -> {
-                if (path.equals(name)) {
-                    collect(member, "", values);
-                } else if (path.startsWith(name + ".")) {
-                    collect(member, path.substring(name.length() + 1), values);
+                int end = start + name.length();
+                if (path.startsWith(name, start) && (end == path.length() || path.charAt(end) == '.')) {
+                    collect(member, path, end + 1, values);
                 }
             });
         }

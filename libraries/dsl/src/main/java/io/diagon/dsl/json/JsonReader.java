@@ -1,5 +1,6 @@
 package io.diagon.dsl.json;
 
+import io.diagon.memory.RequestScope;
 import com.google.protobuf.ByteString;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -34,6 +35,9 @@ final class JsonReader {
     private static final int VALUE_BYTES = 96;
 
     private static final int MEMBER_BYTES = 112;
+    /** Code in the front may copy a text many times. So one from a definition is no longer than a small request. */
+    private static final int LONG_TEXT = 64 << 10;
+
     private static final String LABEL = "<request_body>";
 
     private final MemoryAccount memory;
@@ -90,6 +94,9 @@ final class JsonReader {
     private Json scalar(Json.Kind kind, JsonParser parser, int line, int column) {
         String text = parser.getString();
         memory.add(text.length(), LABEL);
+        if (text.length() > LONG_TEXT) {
+            RequestScope.current().preferWorker();
+        }
         return new Json(kind, Map.of(), List.of(), text, line, column);
     }
 
