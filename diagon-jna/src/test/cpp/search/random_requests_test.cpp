@@ -1,9 +1,11 @@
+#include <google/protobuf/io/zero_copy_stream_impl_lite.h>
 #include <gtest/gtest.h>
 
 #include <algorithm>
 #include <random>
 
 #include "base/error.h"
+#include "diagon/v1/restriction.pb.h"
 #include "query/percolate/needed_terms.h"
 #include "query/script/script_call.h"
 #include "request_generator.h"
@@ -40,6 +42,58 @@ TEST(RandomRequestsTest, EveryRequestGetsAResponseOrARequestError) {
       fetch(*snapshot, generator.fetch().SerializeAsString(), docs.data(), static_cast<size_t>(docs.size()));
     });
     attempt([&] { statistics(*snapshot, request.SerializeAsString()); });
+  }
+}
+
+std::string with_sorted_maps(const v1::ShardSearchResponse& response) {
+  std::string bytes;
+  google::protobuf::io::StringOutputStream stream(&bytes);
+  google::protobuf::io::CodedOutputStream out(&stream);
+  out.SetSerializationDeterministic(true);
+  response.SerializeToCodedStream(&out);
+  out.Trim();
+  return bytes;
+}
+
+// Another cluster sends its own requests, and gets the shard's responses as they are.
+TEST(RandomRequestsTest, NoResponseDependsOnTheContentOfHiddenDocuments) {
+  v1::ReadRestriction role;
+  for (unsigned i = 0; i < 600; i += 5) role.mutable_documents()->mutable_ids()->add_ids(std::to_string(i));
+  auto fill = [](fuzz::TemporaryShard& shard, auto hidden) {
+    auto source = [&](unsigned i) { return i % 5 == 0 ? fuzz::any_document(i / 5) : hidden(i); };
+    shard.add(0, 400, source);
+    shard.add(400, 600, source);
+  };
+  fuzz::TemporaryShard one(fuzz::every_field()), other(fuzz::every_field());
+  fill(one, fuzz::any_document);
+  fill(other, [](unsigned i) {
+    const std::string n = std::to_string(i), text = "\"t" + n + "\"";
+    return "{\"body\":\"fox quicx w" + n + "\",\"tag\":" + text + ",\"column\":" + text + ",\"number\":" + n +
+           ",\"price\":" + n + ",\"when\":" + n + ",\"name\":\"fox\",\"rank\":1e6}";
+  });
+  for (unsigned round = 0; round < test_volume(3000u, 100'000u); ++round) {
+    const unsigned seed = test_seed() + round;
+    fuzz::RequestGenerator generator(seed);
+    v1::ShardSearchRequest request = generator.search();
+    v1::FetchSpec spec = generator.fetch();
+    request.set_restriction(role.SerializeAsString());
+    spec.set_restriction(request.restriction());
+    auto answers = [&](fuzz::TemporaryShard& shard) {
+      std::vector<std::string> all;
+      try {
+        const auto snapshot = shard->snapshot();
+        v1::ShardSearchResponse response;
+        response.ParseFromString(search(*snapshot, request.SerializeAsString(), 0, 0, nullptr));
+        all.push_back(with_sorted_maps(response));
+        all.push_back(statistics(*snapshot, request.SerializeAsString()));
+        const auto& docs = response.top_hits().docs();
+        all.push_back(fetch(*snapshot, spec.SerializeAsString(), docs.data(), static_cast<size_t>(docs.size())));
+      } catch (const Error& error) {
+        all.push_back(error.what());
+      }
+      return all;
+    };
+    ASSERT_EQ(answers(one), answers(other)) << "seed " << seed;
   }
 }
 

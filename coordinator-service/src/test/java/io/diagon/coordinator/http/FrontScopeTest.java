@@ -159,7 +159,8 @@ class FrontScopeTest {
 
     @Test
     void aLongTextInADefinitionMoves() {
-        assertThat(moves(() -> Json.parse(ByteString.copyFromUtf8('"' + "a".repeat(70_000) + '"')))).isTrue();
+        assertThat(moves(() -> Json.parse(ByteString.copyFromUtf8('"' + "a".repeat(70_000) + '"'))))
+                .isTrue();
     }
 
     @Test

@@ -1,14 +1,14 @@
 package io.diagon.master.index;
 
-import com.google.common.base.Splitter;
-import io.diagon.index.FieldTypes;
 import static io.diagon.error.SearchException.invalid;
 
 import com.google.common.base.CharMatcher;
+import com.google.common.base.Splitter;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.DataStreams;
 import io.diagon.cluster.FeatureLevels;
 import io.diagon.cluster.IndexTemplates;
+import io.diagon.index.FieldTypes;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.IndexDefinition;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -82,9 +82,13 @@ final class DataStreamChanges {
 
     private static FieldMapping dateField(String path) {
         List<String> names = Splitter.on('.').splitToList(path).reversed();
-        FieldMapping.Builder field = FieldMapping.newBuilder().setName(names.getFirst()).setType(FieldType.DATE);
+        FieldMapping.Builder field =
+                FieldMapping.newBuilder().setName(names.getFirst()).setType(FieldType.DATE);
         for (String name : names.subList(1, names.size())) {
-            field = FieldMapping.newBuilder().setName(name).setType(FieldType.OBJECT).addProperties(field);
+            field = FieldMapping.newBuilder()
+                    .setName(name)
+                    .setType(FieldType.OBJECT)
+                    .addProperties(field);
         }
         return field.build();
     }

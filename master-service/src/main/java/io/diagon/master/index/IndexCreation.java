@@ -1,6 +1,5 @@
 package io.diagon.master.index;
 
-import io.diagon.index.FieldTypes;
 import static io.diagon.error.SearchException.invalid;
 
 import io.diagon.cluster.ClusterBlocks;
@@ -12,6 +11,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.FieldDeclaration;
 import io.diagon.index.FieldDeclarations;
+import io.diagon.index.FieldTypes;
 import io.diagon.index.IndexNames;
 import io.diagon.index.IndexSortSettings;
 import io.diagon.master.state.Decision;
@@ -37,7 +37,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /** Decides the creation and deletion of indices. */
 public final class IndexCreation {

@@ -1,7 +1,5 @@
 package io.diagon.master.rpc;
 
-import io.diagon.protocol.mapping.FieldMapping;
-import io.diagon.protocol.mapping.IndexMapping;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -12,6 +10,8 @@ import io.diagon.master.index.StateLimits;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.mapping.FieldMapping;
+import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.record.ClusterRecord;
 import java.time.Duration;
 import java.util.HashMap;

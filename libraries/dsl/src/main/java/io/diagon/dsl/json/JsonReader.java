@@ -1,10 +1,10 @@
 package io.diagon.dsl.json;
 
-import io.diagon.memory.RequestScope;
 import com.google.protobuf.ByteString;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
+import io.diagon.memory.RequestScope;
 import io.diagon.script.runtime.SharedJsonFactory;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
