@@ -1,5 +1,7 @@
 package io.diagon.dsl.aggregation.metric;
 
+import java.util.stream.IntStream;
+import java.util.Arrays;
 import io.diagon.dsl.aggregation.type.EncodedPartial;
 import io.diagon.protocol.aggregation.HdrHistogramPartial;
 import java.util.HashMap;
@@ -19,25 +21,34 @@ final class HdrPercentiles {
 
     /** @param digits the significant digits of values */
     HdrPercentiles(HdrHistogramPartial cells, int digits) {
-        add(cells, counts);
+        for (int i = 0; i < cells.getValuesCount(); i++) {
+            counts.merge(cells.getValues(i), cells.getCounts(i), Long::sum);
+        }
         total = counts.values().stream().mapToLong(Long::longValue).sum();
         int leadingBits = Long.SIZE - Long.numberOfLeadingZeros(2 * (long) Math.pow(10, digits) - 1);
         cellUlps = Math.pow(2, 53 - leadingBits);
     }
 
-    private static void add(HdrHistogramPartial cells, Map<Double, Long> counts) {
-        for (int i = 0; i < cells.getValuesCount(); i++) {
-            counts.merge(cells.getValues(i), cells.getCounts(i), Long::sum);
-        }
-    }
-
+    /** Uses arrays, because a map would take ten times the bytes that the merge has paid for. */
     static HdrHistogramPartial merge(List<EncodedPartial> partials) {
-        Map<Double, Long> counts = new HashMap<>();
-        EncodedPartial.readAll(partials, HdrHistogramPartial.parser()).forEach(shard -> add(shard, counts));
-        return HdrHistogramPartial.newBuilder()
-                .addAllValues(counts.keySet())
-                .addAllCounts(counts.values())
-                .build();
+        List<HdrHistogramPartial> shards = EncodedPartial.readAll(partials, HdrHistogramPartial.parser());
+        double[] values = shards.stream()
+                .flatMapToDouble(shard -> IntStream.range(0, shard.getValuesCount()).mapToDouble(shard::getValues))
+                .toArray();
+        Arrays.sort(values);
+        long[] sums = new long[values.length];
+        for (HdrHistogramPartial shard : shards) {
+            for (int i = 0; i < shard.getValuesCount(); i++) {
+                sums[Arrays.binarySearch(values, shard.getValues(i))] += shard.getCounts(i); // the same for equal ones
+            }
+        }
+        HdrHistogramPartial.Builder merged = HdrHistogramPartial.newBuilder();
+        for (int i = 0; i < values.length; i++) {
+            if (sums[i] > 0) {
+                merged.addValues(values[i]).addCounts(sums[i]);
+            }
+        }
+        return merged.build();
     }
 
     /** Returns the highest value of the cell with the percentile, or NaN if there are no values. */
