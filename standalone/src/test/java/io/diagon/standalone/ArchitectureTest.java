@@ -63,8 +63,8 @@ class ArchitectureTest {
 
     /** The libraries that any code of a master, a data node or a coordinator's front may use. */
     private static final String[] FOUNDATION = """
-        java.. javax.. com.sun.management.. io.diagon.. com.google.common.. com.google.protobuf.. io.grpc.. io.netty..
-        org.springframework.. org.slf4j.. io.micrometer.. io.prometheus.. io.github.resilience4j..
+        java.. javax.. com.sun.management.. jdk.management.. io.diagon.. com.google.common.. com.google.protobuf..
+        io.grpc.. io.netty.. org.springframework.. org.slf4j.. io.micrometer.. io.prometheus.. io.github.resilience4j..
         com.github.benmanes.. tools.jackson.core.. tools.jackson.databind..
         org.pcollections.. reactor.netty.. org.apache.ratis.. io.kubernetes.. com.sun.jna..""".split("\\s");
 
@@ -232,13 +232,15 @@ class ArchitectureTest {
     }
 
     @Test
-    void theParsersOfRequestsUseNoQuadraticLowerCase() {
+    void theParsersOfRequestsChangeCaseInLinearTime() {
         noClasses()
                 .that()
                 .resideInAnyPackage("..coordinator..", "..master..", "..dsl..", "io.diagon.settings", "io.diagon.index")
                 .should()
                 .callMethod(String.class, "toLowerCase", Locale.class)
-                .because("LowerCase is linear")
+                .orShould()
+                .callMethod(String.class, "toUpperCase", Locale.class)
+                .because("LowerCase and UpperCase are linear")
                 .check(ALL);
     }
 

@@ -1,12 +1,12 @@
 package io.diagon.coordinator.http;
 
 import io.diagon.dsl.json.DocumentJson;
+import io.diagon.text.UpperCase;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
-import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -91,7 +91,7 @@ enum ContentFormat {
         if (!type.lookingAt()) {
             return null;
         }
-        return type.group(1) == null ? JSON : valueOf(type.group(1).toUpperCase(Locale.ROOT));
+        return type.group(1) == null ? JSON : valueOf(UpperCase.of(type.group(1)));
     }
 
     JsonParser parser(InputStream in) {

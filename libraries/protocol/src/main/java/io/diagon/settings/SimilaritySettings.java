@@ -7,9 +7,9 @@ import io.diagon.protocol.mapping.Similarity;
 import io.diagon.protocol.mapping.Similarity.Model;
 import io.diagon.protocol.mapping.Similarity.Normalization;
 import io.diagon.protocol.script.Script;
+import io.diagon.text.UpperCase;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -148,6 +148,6 @@ public final class SimilaritySettings {
         if (!List.of(allowed).contains(value)) {
             throw invalid("Unsupported " + parameter + " [" + value + "], expected one of " + List.of(allowed));
         }
-        return value.toUpperCase(Locale.ROOT);
+        return UpperCase.of(value);
     }
 }

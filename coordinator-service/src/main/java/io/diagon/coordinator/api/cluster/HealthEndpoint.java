@@ -27,9 +27,9 @@ import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.PendingTask;
 import io.diagon.text.HumanReadable;
 import io.diagon.text.LowerCase;
+import io.diagon.text.UpperCase;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -211,7 +211,7 @@ final class HealthEndpoint implements RestEndpoint {
 
     private static Status status(String text) {
         try {
-            return Status.valueOf(text.toUpperCase(Locale.ROOT));
+            return Status.valueOf(UpperCase.of(text));
         } catch (IllegalArgumentException unknown) {
             throw invalid("unknown cluster health status [" + text + "]", unknown);
         }

@@ -3,7 +3,7 @@ package io.diagon.coordinator.api.insights;
 import io.diagon.settings.TopQuerySettings;
 import io.diagon.settings.ValueType;
 import io.diagon.text.LowerCase;
-import java.util.Locale;
+import io.diagon.text.UpperCase;
 
 /** A cost by which searches are ranked. */
 enum Metric {
@@ -22,8 +22,7 @@ enum Metric {
     }
 
     static Metric parse(String text) {
-        return valueOf(
-                ValueType.choice("latency", "cpu", "memory").parse(text, "type").toUpperCase(Locale.ROOT));
+        return valueOf(UpperCase.of(ValueType.choice("latency", "cpu", "memory").parse(text, "type")));
     }
 
     String jsonName() {

@@ -16,9 +16,9 @@ import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.protocol.lifecycle.PolicyRun;
+import io.diagon.text.UpperCase;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
@@ -196,9 +196,7 @@ final class PolicyEndpoint implements RestEndpoint, ResourceType.Owner {
         json.writeObjectPropertyStart(name)
                 .writeStringProperty(
                         "current_state",
-                        !isRunning
-                                ? name.toUpperCase(Locale.ROOT) + "_START"
-                                : name.equals("creation") ? "CREATING" : "DELETING");
+                        !isRunning ? UpperCase.of(name) + "_START" : name.equals("creation") ? "CREATING" : "DELETING");
         JsonMembers.writeObject(json, "trigger", () -> json.writeNumberProperty("time", job.nextMillis(policy, run)));
         if (run.getStatus() != PolicyRun.Status.NONE) {
             json.writeObjectPropertyStart("latest_execution")

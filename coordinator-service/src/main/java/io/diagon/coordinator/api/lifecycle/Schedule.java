@@ -6,12 +6,12 @@ import com.cronutils.model.time.ExecutionTime;
 import com.cronutils.parser.CronParser;
 import io.diagon.dsl.json.Json;
 import io.diagon.memory.RequestScope;
+import io.diagon.text.UpperCase;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.temporal.ChronoUnit;
-import java.util.Locale;
 
 /** When a job runs: by a Unix cron expression in a time zone, or at an interval. */
 @FunctionalInterface
@@ -56,7 +56,8 @@ public interface Schedule {
         interval.allowOnly("interval", "period", "unit", "start_time");
         long millis = Duration.of(
                         interval.required("period").asInt(),
-                        ChronoUnit.valueOf(interval.required("unit").asText().toUpperCase(Locale.ROOT)))
+                        ChronoUnit.valueOf(
+                                UpperCase.of(interval.required("unit").asText())))
                 .toMillis();
         long start = interval.find("start_time").map(Json::asLong).orElse(0L);
         if (millis < 1000) {

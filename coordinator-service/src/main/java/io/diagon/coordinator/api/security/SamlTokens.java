@@ -11,11 +11,11 @@ import io.diagon.coordinator.core.access.resources.AuthenticationConfig;
 import io.diagon.coordinator.core.access.resources.ResourceKind;
 import io.diagon.coordinator.core.access.resources.SamlSettings;
 import io.diagon.coordinator.core.access.resources.SecuritySnapshot;
+import io.diagon.text.UpperCase;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
@@ -96,7 +96,7 @@ record SamlTokens(SamlSettings settings, SecuritySnapshot resources) {
     }
 
     private Instant expiry(@Nullable Instant sessionEnd) {
-        String[] rule = settings.get("jwt.expiry").toUpperCase(Locale.ROOT).split(" *\\+ *", 2);
+        String[] rule = UpperCase.of(settings.get("jwt.expiry")).split(" *\\+ *", 2);
         Duration offset = Duration.ofMinutes(rule.length > 1 ? Integer.parseInt(rule[1]) : 0);
         return switch (rule[0]) {
             case "NOW" -> Instant.now().plus(offset);

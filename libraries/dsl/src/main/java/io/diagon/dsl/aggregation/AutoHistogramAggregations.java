@@ -11,8 +11,8 @@ import io.diagon.dsl.declaration.Place;
 import io.diagon.dsl.json.Json;
 import io.diagon.protocol.aggregation.AutoHistogramAggregation;
 import io.diagon.protocol.aggregation.CalendarUnit;
+import io.diagon.text.UpperCase;
 import java.util.List;
-import java.util.Locale;
 
 /** {@code auto_date_histogram} and {@code variable_width_histogram}, whose buckets depend on the data. */
 final class AutoHistogramAggregations {
@@ -36,7 +36,7 @@ final class AutoHistogramAggregations {
                             "minimum_interval",
                             MemberType.text("choice", UNITS.toArray(String[]::new))
                                     .where(UNITS::contains, "one of " + UNITS)
-                                    .map(unit -> CalendarUnit.valueOf(unit.toUpperCase(Locale.ROOT))),
+                                    .map(unit -> CalendarUnit.valueOf(UpperCase.of(unit))),
                             AutoHistogramAggregation.Builder::setMinimumUnit)
                     .optional("time_zone", TIME_ZONE, AutoHistogramAggregation.Builder::setTimeZone),
             each -> each.getAutoHistogramBuilder().setDate(true).setBuckets(DEFAULT_BUCKETS));

@@ -19,9 +19,9 @@ import io.diagon.protocol.aggregation.HistogramAggregation;
 import io.diagon.protocol.aggregation.KeySource;
 import io.diagon.protocol.common.Value;
 import io.diagon.text.LowerCase;
+import io.diagon.text.UpperCase;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -140,7 +140,7 @@ final class CompositeAggregations {
             case "last" -> true;
             default ->
                 throw order.invalid("No enum constant org.opensearch.search.aggregations.bucket.missing.MissingOrder."
-                        + text.toUpperCase(Locale.ROOT));
+                        + UpperCase.of(text));
         };
     }
 

@@ -22,7 +22,7 @@ import io.diagon.protocol.aggregation.Significance;
 import io.diagon.protocol.aggregation.TermsAggregation;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.script.Script;
-import java.util.Locale;
+import io.diagon.text.UpperCase;
 import java.util.TreeMap;
 
 /** The aggregations with a bucket for each term, or for each combination of terms or filters. */
@@ -161,8 +161,8 @@ final class TermsAggregations {
 
     private static Members<Significance.Builder> significance() {
         Members<Significance.Builder> plain = new Members<Significance.Builder>()
-                .then((significance, _, place) -> significance.setHeuristic(
-                        Significance.Heuristic.valueOf(place.key().toUpperCase(Locale.ROOT))));
+                .then((significance, _, place) ->
+                        significance.setHeuristic(Significance.Heuristic.valueOf(UpperCase.of(place.key()))));
         Members<Significance.Builder> gnd = plain.optional(
                 "background_is_superset",
                 BOOLEAN.map(isSuperset -> !isSuperset),

@@ -9,9 +9,9 @@ import io.diagon.protocol.query.MultiMatchQuery;
 import io.diagon.protocol.query.Operator;
 import io.diagon.protocol.query.Rewrite;
 import io.diagon.text.LowerCase;
+import io.diagon.text.UpperCase;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -74,7 +74,7 @@ public final class QueryParameters {
 
     /** Reads {@code fuzziness}: AUTO, AUTO:low,high or a number. More than two edits are two. */
     public static Fuzziness fuzziness(Json value) {
-        String text = value.asText().toUpperCase(Locale.ROOT);
+        String text = UpperCase.of(value.asText());
         if (text.equals("AUTO")) {
             return FUZZINESS_AUTO;
         }
@@ -160,7 +160,7 @@ public final class QueryParameters {
         Rewrite.Builder rewrite = Rewrite.newBuilder();
         Matcher top = TOP_TERMS.matcher(value.asText());
         if (top.matches()) {
-            rewrite.setMethod(Rewrite.Method.valueOf(top.group(1).toUpperCase(Locale.ROOT)))
+            rewrite.setMethod(Rewrite.Method.valueOf(UpperCase.of(top.group(1))))
                     .setSize(Integer.parseInt(top.group(2)));
         } else if (value.asText().equals("scoring_boolean")) {
             rewrite.setMethod(Rewrite.Method.SCORING_BOOLEAN);

@@ -10,7 +10,7 @@ import io.diagon.index.FieldTypes;
 import io.diagon.protocol.mapping.DerivedField;
 import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.script.Script;
-import java.util.Locale;
+import io.diagon.text.UpperCase;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -68,7 +68,7 @@ public final class DerivedFieldJson {
         if (!TYPES.contains(name)) {
             throw SearchException.invalid("Type [" + name + "] isn't supported in Derived field context.");
         }
-        return FieldType.valueOf(name.toUpperCase(Locale.ROOT));
+        return FieldType.valueOf(UpperCase.of(name));
     }
 
     /** Writes the definition of one field, without its name. */

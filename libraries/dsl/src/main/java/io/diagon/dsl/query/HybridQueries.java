@@ -17,8 +17,8 @@ import io.diagon.protocol.search.ScoreFusion.Combination;
 import io.diagon.protocol.search.ScoreFusion.Normalization;
 import io.diagon.protocol.search.SearchBodyOrBuilder;
 import io.diagon.protocol.search.SortField;
+import io.diagon.text.UpperCase;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -169,7 +169,7 @@ public final class HybridQueries {
     private static Combination combination(Json name) {
         return switch (name.asText()) {
             case "arithmetic_mean", "geometric_mean", "harmonic_mean", "rrf" ->
-                Combination.valueOf(name.asText().toUpperCase(Locale.ROOT));
+                Combination.valueOf(UpperCase.of(name.asText()));
             default -> throw name.invalid("provided combination technique is not supported [" + name.asText() + "]");
         };
     }

@@ -15,10 +15,10 @@ import io.diagon.memory.RequestScope;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.query.QueryStringQuery;
 import io.diagon.settings.RequestSettings;
+import io.diagon.text.UpperCase;
 import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -149,7 +149,7 @@ public final class QueryStringQueries {
             }
             return features;
         }
-        for (String name : value.asText().toUpperCase(Locale.ROOT).split("\\|", -1)) {
+        for (String name : UpperCase.of(value.asText()).split("\\|", -1)) {
             switch (name) {
                 case "ALL" -> features.addAll(EnumSet.allOf(SimpleQueryParser.Feature.class));
                 case "NONE", "" -> {}

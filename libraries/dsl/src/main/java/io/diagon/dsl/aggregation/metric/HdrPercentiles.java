@@ -1,13 +1,12 @@
 package io.diagon.dsl.aggregation.metric;
 
-import java.util.stream.IntStream;
-import java.util.Arrays;
 import io.diagon.dsl.aggregation.type.EncodedPartial;
 import io.diagon.protocol.aggregation.HdrHistogramPartial;
-import java.util.HashMap;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /**
  * Merges the HDR histograms of shards, and reads percentiles and ranks from them. The results are those of the library
@@ -33,7 +32,8 @@ final class HdrPercentiles {
     static HdrHistogramPartial merge(List<EncodedPartial> partials) {
         List<HdrHistogramPartial> shards = EncodedPartial.readAll(partials, HdrHistogramPartial.parser());
         double[] values = shards.stream()
-                .flatMapToDouble(shard -> IntStream.range(0, shard.getValuesCount()).mapToDouble(shard::getValues))
+                .flatMapToDouble(
+                        shard -> IntStream.range(0, shard.getValuesCount()).mapToDouble(shard::getValues))
                 .toArray();
         Arrays.sort(values);
         long[] sums = new long[values.length];

@@ -2,9 +2,9 @@ package io.diagon.dsl.aggregation.metric;
 
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.PipelineAggregation;
+import io.diagon.text.UpperCase;
 import java.util.EnumMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -39,7 +39,7 @@ public final class Metrics {
     private static <K extends Enum<K>> Map<K, Metric> byName(Class<K> kinds, List<Metric> metrics) {
         Map<K, Metric> table = new EnumMap<>(kinds);
         metrics.forEach(metric ->
-                table.put(Enum.valueOf(kinds, metric.type().name().toUpperCase(Locale.ROOT)), metric));
+                table.put(Enum.valueOf(kinds, UpperCase.of(metric.type().name())), metric));
         return table;
     }
 

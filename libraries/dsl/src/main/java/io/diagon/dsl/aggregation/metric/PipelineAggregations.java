@@ -21,9 +21,9 @@ import io.diagon.protocol.aggregation.PipelineResult;
 import io.diagon.protocol.script.Script;
 import io.diagon.settings.TimeValues;
 import io.diagon.text.LowerCase;
+import io.diagon.text.UpperCase;
 import java.util.Iterator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 
 /** The aggregations that the package {@code reduce.pipeline} computes from the buckets of others. */
@@ -138,7 +138,7 @@ final class PipelineAggregations {
     private PipelineAggregations() {}
 
     private static Metric pipeline(String name, String example, Members<PipelineAggregation.Builder> members) {
-        PipelineAggregation.Type type = PipelineAggregation.Type.valueOf(name.toUpperCase(Locale.ROOT));
+        PipelineAggregation.Type type = PipelineAggregation.Type.valueOf(UpperCase.of(name));
         return Metric.of(
                         name,
                         example,
