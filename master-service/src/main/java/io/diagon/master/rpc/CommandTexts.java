@@ -13,8 +13,9 @@ import java.util.Set;
 final class CommandTexts {
     private static final int MAX_LENGTH = 1 << 16;
 
-    /** Deciders only compare and store these: settings, word lists, scripts, roles and failures. */
-    private static final Set<String> OPAQUE = Set.of("value", "values", "source", "definition", "reason", "failure");
+    /** Deciders only compare and store these: settings, word lists, routings, scripts, roles and failures. */
+    private static final Set<String> OPAQUE =
+            Set.of("value", "values", "search_routing", "source", "definition", "reason", "failure");
 
     private CommandTexts() {}
 

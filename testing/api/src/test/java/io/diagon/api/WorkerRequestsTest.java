@@ -61,6 +61,13 @@ class WorkerRequestsTest extends SecureClusterTest {
     }
 
     @Test
+    void aSmallBulkWithALongRoutingOfItsAliasMoves() {
+        ADMIN.ok("PUT", "/euros", "{\"aliases\": {\"route\": {\"routing\": \"%s\"}}}".formatted("€".repeat(1024)));
+
+        inWorker("router", "POST", "/route/_bulk?filter_path=errors", "{\"index\":{}}\n{}\n".repeat(3000));
+    }
+
+    @Test
     void aLargeResultOfATaskMoves() {
         String missing = "m".repeat(1_500_000);
         String lookup = """

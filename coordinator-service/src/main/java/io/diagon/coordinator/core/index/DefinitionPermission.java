@@ -4,6 +4,7 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.IndexTemplates;
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.access.Action;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.CreateIndexCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -68,7 +69,11 @@ public final class DefinitionPermission {
         for (boolean isHidden : List.of(false, true)) {
             IndexTemplates.forIndex(state, index.getName(), isHidden)
                     .getAliasesMap()
-                    .forEach((name, alias) -> named.putAliases(name.replace("{index}", index.getName()), alias));
+                    .forEach((name, alias) -> {
+                        String expanded = name.replace("{index}", index.getName());
+                        RequestScope.current().spend((long) Character.BYTES * expanded.length());
+                        named.putAliases(expanded, alias);
+                    });
         }
         return named.build();
     }

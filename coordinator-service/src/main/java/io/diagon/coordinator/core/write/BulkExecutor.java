@@ -344,7 +344,7 @@ public final class BulkExecutor {
         return execute(List.of(item), options).getFirst();
     }
 
-    /** @param memory pays for the parsed queries of percolator fields */
+    /** @param memory pays for the routing of aliases, and for the parsed queries of percolator fields */
     private List<RoutedItem> route(
             List<BulkItem> items, BulkItemResponse[] responses, BulkOptions options, MemoryAccount memory) {
         Map<Key, Object> targets = new HashMap<>();
@@ -361,6 +361,10 @@ public final class BulkExecutor {
                     throw failure;
                 }
                 RoutedItem one = RoutedItem.of(i, withPinnedScript(item), (WriteTarget) target, ids);
+                if (item.operation().getRouting().isEmpty()
+                        && !one.operation().getRouting().isEmpty()) {
+                    memory.add(one.operation().getRoutingBytes().size(), "<routing>");
+                }
                 if (!one.operation().getSource().isEmpty()) {
                     one = queries.computeIfAbsent(one.index().getUuid(), uuid -> queries(target, options.access()))
                             .map(one::withQueries)
