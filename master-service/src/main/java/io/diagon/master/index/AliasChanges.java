@@ -132,13 +132,12 @@ public final class AliasChanges {
 
     private static void checkOneWriteIndex(Collection<IndexMetadata> indices, String alias) {
         RequestScope.current().spend(indices.size());
-        List<String> writers = indices.stream()
+        long writers = indices.stream()
                 .filter(index -> index.getAliasesOrDefault(alias, AliasMetadata.getDefaultInstance())
                         .getIsWriteIndex())
-                .map(IndexMetadata::getName)
-                .toList();
-        if (writers.size() > 1) {
-            throw invalid("alias [" + alias + "] has more than one write index [" + String.join(",", writers) + "]");
+                .count();
+        if (writers > 1) { // their names may be hidden from the user
+            throw invalid("alias [" + alias + "] has more than one write index");
         }
     }
 }

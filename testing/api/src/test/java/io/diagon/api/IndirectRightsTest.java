@@ -1,6 +1,7 @@
 package io.diagon.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.diagon.testing.Poll;
 import io.diagon.testing.Repository;
@@ -136,6 +137,32 @@ class IndirectRightsTest extends SecureClusterTest {
                                 .get("indices")
                                 .size()))
                 .containsExactly(0, 1);
+    }
+
+    @Test
+    void theFailuresOfATaskAndOfAnAliasTellNothingHidden() {
+        String tasks = "\"cluster:monitor/task/get\"";
+        Client copier = user("cards", OWNER.formatted(tasks + ", \"indices:data/write/reindex\"", "cards*"));
+        Client monitor = user("monitor", OWNER.formatted(tasks, "monitor*"));
+        copier.ok("PUT", "/cards/_doc/1?refresh", "{\"pin\": \"secret\"}");
+        copier.ok("PUT", "/cards-2", """
+            {"mappings": {"properties": {"pin": {"type": "long"}}}, "aliases": {"cards-new": {"is_write_index": true}}}
+            """);
+        String copy = "{\"source\": {\"index\": \"cards\"}, \"dest\": {\"index\": \"cards-2\"}}";
+        String task = "/_tasks/"
+                + copier.ok("POST", "/_reindex?wait_for_completion=false", copy)
+                        .get("task")
+                        .asString() + "?wait_for_completion";
+
+        assertThat(copier.ok("GET", task, "").toString()).contains("secret").doesNotContain("owner");
+        assertThat(ADMIN.ok("GET", task, "").toString()).contains("secret");
+        assertThat(monitor.status("GET", task, "")).isEqualTo(403);
+
+        ADMIN.ok("PUT", "/_index_template/monitor", """
+            {"index_patterns": ["monitor*"], "template": {"aliases": {"cards-new": {"is_write_index": true}}}}""");
+        assertThatThrownBy(() -> monitor.ok("PUT", "/monitor/_doc/1", "{}"))
+                .hasMessageContaining("more than one write index")
+                .hasMessageNotContaining("cards-2");
     }
 
     @Test

@@ -160,7 +160,7 @@ final class NodeTasks {
                 ByteString last = followed.get(id);
                 if (last != null) {
                     var lost = new SearchException(ErrorCode.WORKER_UNAVAILABLE, "the worker of the task has ended");
-                    results.store(id, json -> RawJson.copy(json, last), TaskResults.error(lost));
+                    results.store(id, "", json -> RawJson.copy(json, last), TaskResults.error(lost));
                 }
             } catch (RuntimeException failure) {
                 LOG.warn("the failure of a task cannot be stored [{}]: {}", id, failure.toString());

@@ -157,7 +157,7 @@ final class TaskEndpoint implements RestEndpoint {
             });
         }
         RequestScope.current().allowMove(); // a stored result may have any size
-        ByteString result = results.find(id, request.memory());
+        ByteString result = results.find(id, request.access(), request.memory());
         if (result == null) {
             throw missing(id);
         }

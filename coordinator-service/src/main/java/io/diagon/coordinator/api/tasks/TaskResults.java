@@ -1,6 +1,7 @@
 package io.diagon.coordinator.api.tasks;
 
 import com.google.protobuf.ByteString;
+import io.diagon.cluster.FeatureLevels;
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.MasterClient;
@@ -11,6 +12,7 @@ import io.diagon.coordinator.core.write.BulkExecutor.BulkItemResponse;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkOptions;
 import io.diagon.coordinator.http.RestErrors;
 import io.diagon.coordinator.http.RestResponse;
+import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.error.GrpcFailures;
@@ -33,6 +35,9 @@ import org.jspecify.annotations.Nullable;
 /** Keeps the results of background tasks in the index {@code .tasks}, so that they outlive their coordinator. */
 public final class TaskResults {
     private static final String INDEX = ".tasks";
+    /** The member of a stored result with its user. Results of version 1.0 have none. */
+    private static final String OWNER = "owner";
+
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final ClusterStateWatcher watcher;
@@ -56,14 +61,18 @@ public final class TaskResults {
     /**
      * Fails if the task has a result already.
      *
+     * @param owner empty: the outcome quotes no document
      * @param outcome writes the member {@code response} or {@code error}
      */
-    void store(String taskId, RestResponse.Body task, RestResponse.Body outcome) {
+    void store(String taskId, String owner, RestResponse.Body task, RestResponse.Body outcome) {
         ByteString result = ByteString.copyFrom(RawJson.bytes(json -> {
             json.writeStartObject();
             json.writeBooleanProperty("completed", true);
             task.write(json.writeName("task"));
             outcome.write(json);
+            if (!owner.isEmpty() && watcher.current().featureLevel() >= FeatureLevels.VERSION_1_1) {
+                json.writeStringProperty(OWNER, owner);
+            }
             json.writeEndObject();
         }));
         if (!watcher.current().indices().containsKey(INDEX)) {
@@ -95,8 +104,9 @@ public final class TaskResults {
         master.execute(ClusterCommand.newBuilder().setCreateIndex(command).build(), TIMEOUT);
     }
 
-    /** The stored result; null if there is none. */
-    public @Nullable ByteString find(String taskId, RequestMemory memory) {
+    /** The stored result; null if there is none. It may be FORBIDDEN if it has failures of another user. */
+    @Nullable
+    ByteString find(String taskId, Access access, RequestMemory memory) {
         if (!watcher.current().indices().containsKey(INDEX)) {
             return null;
         }
@@ -106,6 +116,16 @@ public final class TaskResults {
                         memory)
                 .getFirst()
                 .orThrow();
-        return found.getFound() ? found.getSource() : null;
+        if (!found.getFound()) {
+            return null;
+        }
+        Json result = Json.parse(found.getSource(), memory);
+        String owner = result.textOr(OWNER, "");
+        boolean hasFailed = result.find("error").isPresent()
+                || !result.valuesAt("response.failures").isEmpty();
+        if (hasFailed && !owner.isEmpty()) {
+            access.checkFailuresOf(owner);
+        }
+        return result.without(List.of(OWNER)).toBytes();
     }
 }

@@ -80,11 +80,12 @@ public final class TaskRunner {
         if (request.get(WAIT_FOR_COMPLETION, true)) {
             return tasks.call(action, description, status, detached);
         }
+        String owner = request.access().user().principal();
         CountDownLatch isAnnounced = new CountDownLatch(1);
         Task started = tasks.start(action, description, status, task -> {
             Uninterruptibles.awaitUninterruptibly(isAnnounced);
             try {
-                store(task, outcome(() -> detached.apply(task)));
+                store(task, owner, outcome(() -> detached.apply(task)));
             } finally {
                 node.onEnd(task);
             }
@@ -98,9 +99,9 @@ public final class TaskRunner {
     }
 
     /** Another thread stores, because the supervisor interrupts those of a cancelled task. */
-    private void store(Task task, RestResponse.Body outcome) {
+    private void store(Task task, String owner, RestResponse.Body outcome) {
         String user = CurrentUser.name();
-        Runnable store = () -> results.store(task.id(), json -> task.write(true, json), outcome);
+        Runnable store = () -> results.store(task.id(), owner, json -> task.write(true, json), outcome);
         CompletableFuture.runAsync(() -> CurrentUser.run(user, store), Thread::startVirtualThread)
                 .join();
     }

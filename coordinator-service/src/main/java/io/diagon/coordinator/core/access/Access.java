@@ -372,6 +372,13 @@ public record Access(
         }
     }
 
+    /** The failures of a task may quote documents. So only its owner and the readers of all documents get them. */
+    public void checkFailuresOf(String owner) {
+        if (!owner.equals(user.principal()) && !to(Action.SEARCH).isUnrestricted()) {
+            throw denied("failures of another user");
+        }
+    }
+
     /** Whether the user may list and close the scroll or point in time. */
     public boolean mayManage(SearchContext context) {
         return context.getOwner().equals(user.principal()) || user.privileges().permits(Action.MANAGE_SEARCH_CONTEXTS);
