@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/allocation_guard.h"
 #include "base/cancellation.h"
 #include "base/error.h"
 #include "mapping/schema.h"
@@ -10,10 +11,12 @@
 namespace diagon {
 
 SegmentCore::SegmentCore(std::string name, std::shared_ptr<const SectionFile> file)
-    : name_(std::move(name)),
-      file_(std::move(file)),
-      fields_(file_, file_->value<uint32_t>("docs")),
-      nested_(open_nested_documents(*file_, max_doc())) {
+    : name_(std::move(name)), file_(std::move(file)) {
+  AllocationGuard::admit_call();  // most callers have no guard
+  const uint64_t before = thread_allocated_bytes();
+  fields_ = SegmentFields(file_, file_->value<uint32_t>("docs"));
+  nested_ = open_nested_documents(*file_, max_doc());
+  held_.set(thread_allocated_bytes() - before);
   // A document takes some space, so a small file cannot ask for much memory.
   constexpr uint64_t kMaxDocsPerByte = 64;
   if (max_doc() > std::min<uint64_t>(kMaxDocs, file_->bytes().size() * kMaxDocsPerByte))

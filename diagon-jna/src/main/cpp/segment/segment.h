@@ -24,8 +24,8 @@ class QueryCache;  // segment/query_cache.h
 // The immutable part of a segment: its open file. All snapshots share it.
 class SegmentCore {
  public:
-  // `name` is unique in the shard, and also names the file. Reads only the end of the file. Any later method may throw
-  // kCorruptIndex.
+  // `name` is unique in the shard, and also names the file. Reads only the end of the file. Throws std::bad_alloc in
+  // a full process. Any later method may throw kCorruptIndex.
   SegmentCore(std::string name, std::shared_ptr<const SectionFile> file);
   // Writes the last section of a segment: "docs", a u32 with its number of documents.
   static void write_size(uint32_t max_doc, SectionWriter& out);
@@ -67,6 +67,7 @@ class SegmentCore {
   SegmentFields fields_;
   Lazy<StoredFieldsReader> stored_;
   std::vector<NestedDocuments> nested_;
+  TrackedMemory held_{MemoryCategory::kShards};
   mutable std::mutex counted_mutex_;
   mutable std::pair<uint32_t, uint64_t> counted_{0, 0};  // live documents, and their nested ones
   mutable std::atomic<bool> committed_{false};

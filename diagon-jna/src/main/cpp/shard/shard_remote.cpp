@@ -7,6 +7,14 @@
 #include "store/directory.h"
 
 namespace diagon {
+namespace {
+
+// Precedes each opening, because readers may keep the segments that it replaces.
+void admit_reopening() {
+  if (MemoryOwner::current != nullptr) MemoryOwner::current->admit_definition();
+}
+
+}  // namespace
 
 bool Shard::release_files(const v1::ShardView& uploaded) {
   const auto current = view();
@@ -17,6 +25,7 @@ bool Shard::release_files(const v1::ShardView& uploaded) {
   }
   load_heads(cache_, files);
   for (const v1::ViewFile& file : files) {
+    admit_reopening();
     const auto core = open_remote(cache_, file);
     const std::lock_guard installing(install_mutex_);
     replace_core(core);
@@ -29,6 +38,7 @@ bool Shard::download_file() {
   const auto newest =
       std::find_if(current->segments.rbegin(), current->segments.rend(), std::mem_fn(&Segment::is_remote));
   if (newest == current->segments.rend()) return false;
+  admit_reopening();
   const std::string &name = newest->core()->name(), path = segment_path(directory_, name);
   const std::string copy = download_copy(*newest->core());
   try {
@@ -53,6 +63,7 @@ void Shard::clear_fielddata(const std::string& field) {
   for (const Segment& segment : before->segments) {
     const SegmentCore& old = *segment.core();
     if (!is_loaded(old.fields()) && std::ranges::none_of(old.nested(), is_loaded, &NestedDocuments::fields)) continue;
+    admit_reopening();
     auto core = segment.is_remote() ? open_remote(cache_, describe(old)) : nullptr;  // may wait for a bucket
     const std::lock_guard installing(install_mutex_);
     check_open();

@@ -415,6 +415,38 @@ TEST_F(MemoryTest, ATemplateDoesNotMultiplyWithoutLimit) {
   EXPECT_FALSE(shard.write(batch_of(R"({"a":"x","b":"x","c":"x"})")).has_mapping_update());
 }
 
+size_t malloc_bytes() { return mallinfo2().uordblks + mallinfo2().hblkhd; }
+
+TEST_F(MemoryTest, SegmentsWithManyFieldsCountMostOfTheirMemory) {
+  constexpr int kFields = 1000;
+  MemoryOwner::current = &MemoryOwner::of(1, "fields");
+  for (auto [type, value] : {std::pair{v1::NESTED, "{}"}, {v1::TEXT, "1"}, {v1::KEYWORD, "1"}, {v1::LONG, "1"}}) {
+    TemporaryDirectory directory;
+    v1::ShardConfig config;
+    std::string source = "{";
+    for (int i = 0; i < kFields; ++i) {
+      auto& field = *config.mutable_mapping()->add_properties();
+      field.set_name("f" + std::to_string(i));
+      field.set_type(type);
+      source += '"' + field.name() + "\":" + value + (i + 1 < kFields ? ',' : '}');
+    }
+    Shard shard(directory.path(), config);
+    auto add_segment = [&] {
+      shard.write(batch_of(source));
+      shard.refresh();
+      shard.snapshot()->segments().back().core()->verify();  // opens all fields
+    };
+    add_segment();
+    const auto first = shard.snapshot();
+    const size_t allocated = malloc_bytes(), counted = native_memory::total();
+
+    add_segment();
+
+    EXPECT_LT(malloc_bytes() - allocated, (native_memory::total() - counted) * 3 / 2) << type;
+  }
+  MemoryOwner::current = nullptr;
+}
+
 TEST_F(MemoryTest, APreparedBatchHoldsOnlyWhatItCounts) {
   TemporaryDirectory directory;
   v1::ShardConfig config;
@@ -428,14 +460,13 @@ TEST_F(MemoryTest, APreparedBatchHoldsOnlyWhatItCounts) {
     while (--size > 0) texts += R"(,"a")";
     return texts + "]";
   };
-  auto allocated = [] { return mallinfo2().uordblks + mallinfo2().hblkhd; };
-  const size_t before = allocated();
+  const size_t before = malloc_bytes();
 
   const auto prepared =
       shard.prepare(batch_of(R"({"c":{"input":)" + list(500) + R"(,"contexts":{"k":)" + list(1000) + "}}}"), nullptr);
 
   ASSERT_EQ(prepared->documents().size(), 1u);
-  EXPECT_LT(allocated(), before + native_memory::total() + (1 << 20));
+  EXPECT_LT(malloc_bytes(), before + native_memory::total() + (1 << 20));
 }
 
 #endif
