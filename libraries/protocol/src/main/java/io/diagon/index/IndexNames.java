@@ -2,11 +2,15 @@ package io.diagon.index;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.RequestScope;
 import io.diagon.text.LowerCase;
 import java.nio.charset.StandardCharsets;
 
 /** Checks the names of indices and aliases. */
 public final class IndexNames {
+    /** The index with the results of the background tasks of all users. */
+    public static final String TASKS = ".tasks";
+
     private static final int MAX_BYTES = 255;
     private static final String FORBIDDEN = "\\/*?\"<>| ,";
 
@@ -22,6 +26,7 @@ public final class IndexNames {
 
     /** Checks the name of an alias. The rules are those for an index, but uppercase letters are allowed. */
     public static void checkAlias(String name) {
+        RequestScope.current().spend((long) Character.BYTES * name.length());
         if (name.isEmpty()) {
             throw invalid(name, "must not be empty");
         }

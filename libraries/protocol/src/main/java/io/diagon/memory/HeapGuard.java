@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Refuses large allocations while the heap is really full, like the parent breaker of OpenSearch. Accounts share the
- * heap fairly, but they only estimate, and do not know of each other. Only a data node enables it. Thread-safe.
+ * heap fairly, but they only estimate, and do not know of each other. Data nodes and masters enable it. Thread-safe.
  */
 public final class HeapGuard {
     /** Callers check after this many bytes. So a user who holds less always passes. */

@@ -17,6 +17,7 @@ import io.diagon.master.state.CommandQueue;
 import io.diagon.master.state.RaftNode;
 import io.diagon.master.state.RaftPeers;
 import io.diagon.membership.MasterVersions;
+import io.diagon.memory.HeapGuard;
 import io.diagon.memory.LargeRequests;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.metrics.HotThreads;
@@ -227,6 +228,9 @@ public class MasterConfiguration {
                 properties.cluster().adoptWait(),
                 commands::execute,
                 System::currentTimeMillis);
+        if (raft.isSecure()) {
+            HeapGuard.enable(); // for the decisions of users
+        }
         var service = new MasterGrpcService(
                 raft,
                 commands,

@@ -32,6 +32,7 @@ final class CheckedCommands {
     private static final int HELD_BYTES = 2 << 20;
 
     private final Check check;
+    private final UserDecisions decisions;
     /** A tiny command may change whole definitions of many indices, so its own size does not bound its heap. */
     private final LoadingCache<String, Semaphore> roomBySender =
             CacheBuilder.newBuilder().weakValues().build(CacheLoader.from(() -> new Semaphore(HELD_BYTES, true)));
@@ -48,7 +49,8 @@ final class CheckedCommands {
         void check(ClusterState state, IndexDefinitions.Changed definition);
     }
 
-    CheckedCommands(Check check) {
+    CheckedCommands(Check check, UserDecisions decisions) {
+        this.decisions = decisions;
         this.check = check;
     }
 
@@ -104,7 +106,8 @@ final class CheckedCommands {
             ClusterState state = executor.execute(
                     before -> {
                         Decision decision = decider.decide(before);
-                        for (IndexDefinitions.Changed changed : IndexDefinitions.changed(before, decision)) {
+                        for (IndexDefinitions.Changed changed :
+                                decisions.run(user, () -> IndexDefinitions.changed(before, decision))) {
                             definitions.add(changed.definition());
                             if (!earlier.contains(changed.definition())) {
                                 unchecked.add(changed);

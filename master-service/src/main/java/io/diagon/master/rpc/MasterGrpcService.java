@@ -141,7 +141,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
             LongSupplier clock) {
         this.raft = raft;
         this.queue = queue;
-        this.checked = new CheckedCommands(checks);
+        this.checked = new CheckedCommands(checks, decisions);
         this.published = published;
         this.registry = registry;
         this.adoption = adoption;
@@ -266,7 +266,8 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
         CheckedCommands.Executor inQueue =
                 (decider, timeout) -> CurrentUser.call(waiting, () -> queue.execute(source, decider, timeout));
         Function<Decider, ClusterState> executor = decider -> checked.execute(user, inQueue, decider, COMMAND_TIMEOUT);
-        Decider decider = user.isEmpty() ? decider(command) : decisions.limited(user, decider(command));
+        Decider unlimited = decider(command);
+        Decider decider = state -> decisions.run(user, () -> unlimited.decide(state));
         if (command.hasReportOperation()) {
             return users.execute(OldDefinitions.SNAPSHOTS, command, decider, executor);
         }

@@ -30,14 +30,16 @@ class CheckedCommandsTest {
     private ClusterState state = ClusterState.UNKNOWN;
     private final List<List<String>> checked = new ArrayList<>();
     private Runnable meanwhile = () -> {};
-    private final CheckedCommands commands = new CheckedCommands((seen, changed) -> {
-        List<String> fields = fields(changed);
-        checked.add(fields);
-        meanwhile.run();
-        if (fields.contains("bad")) {
-            throw new SearchException(ErrorCode.MAPPER_PARSING, "no such analyzer");
-        }
-    });
+    private final CheckedCommands commands = new CheckedCommands(
+            (seen, changed) -> {
+                List<String> fields = fields(changed);
+                checked.add(fields);
+                meanwhile.run();
+                if (fields.contains("bad")) {
+                    throw new SearchException(ErrorCode.MAPPER_PARSING, "no such analyzer");
+                }
+            },
+            new UserDecisions(LIMIT));
 
     private void execute(String user, Decider decider) {
         commands.execute(user, (wrapped, _) -> carryOut(wrapped), decider, LIMIT);
