@@ -10,12 +10,11 @@ import org.jspecify.annotations.Nullable;
  * processors. They would also compete with the event loops, so the scheduler has them only while it needs them.
  */
 final class Carriers {
-    /** Of the scheduler's pool. */
-    private static final int MAX = 256;
-
     private static final VirtualThreadSchedulerMXBean SCHEDULER =
             ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
     private static final int USUAL = SCHEDULER.getParallelism();
+    /** A user is marked as slow after about five further carriers. Each running step may hold heap that is not paid. */
+    private static final int MAX = USUAL + 8;
 
     private @Nullable Thread probe;
 
@@ -27,7 +26,7 @@ final class Carriers {
     boolean adjust() {
         int carriers = SCHEDULER.getParallelism();
         if (probe != null && probe.isAlive()) {
-            carriers = Math.max(USUAL, Math.min(carriers + 1, MAX));
+            carriers = Math.min(carriers + 1, MAX);
         } else if (SCHEDULER.getMountedVirtualThreadCount() < USUAL) {
             carriers = USUAL;
         }

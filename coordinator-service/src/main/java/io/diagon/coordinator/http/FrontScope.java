@@ -210,11 +210,22 @@ final class FrontScope extends RequestScope implements ClusterStateWatcher.Reade
             if (isCancelled() || !trySpend(steps)) {
                 requireWorker();
             }
-        } else if (Thread.currentThread().isVirtual() && spent.addAndGet(steps) > FrontBudget.OF_REQUEST) {
+        } else if (Thread.currentThread().isVirtual()) {
+            spendWithoutMove(spent.addAndGet(steps));
+        }
+    }
+
+    /** Requests that pause or wait are in the heap together. So one that cannot move pays for its steps. */
+    private void spendWithoutMove(long total) {
+        if (total > taken + STEP
+                && share.equals(budget.fixed())
+                && !tryTakeUpTo(Math.min(total, Placement.STATISTICS.entryBytes()))) {
+            throw new SearchException(ErrorCode.REJECTED_EXECUTION, "too many long requests run in the coordinator");
+        }
+        if (total > FrontBudget.OF_REQUEST) {
             spent.set(0);
             if (state.get() == State.STAYS) {
                 checkClientAndDeadline();
-                requireRoomForLongWork();
                 awaitTurn();
             } else {
                 // Without workers the process trusts its user. After a yield, the carrier would take this thread again.
@@ -260,13 +271,6 @@ final class FrontScope extends RequestScope implements ClusterStateWatcher.Reade
         return total <= FrontBudget.OF_REQUEST
                 && (total - taken < STEP || tryTakeUpTo(total))
                 && !(isReadingDue && provesCostly());
-    }
-
-    /** Requests that pause are in the heap together. So one that cannot move takes as much as a statistic. */
-    private void requireRoomForLongWork() {
-        if (share.equals(budget.fixed()) && !tryTakeUpTo(Placement.STATISTICS.entryBytes())) {
-            throw new SearchException(ErrorCode.REJECTED_EXECUTION, "too many long requests run in the coordinator");
-        }
     }
 
     /** Steps are estimates, and may be far too low. This measures the time and the heap. */

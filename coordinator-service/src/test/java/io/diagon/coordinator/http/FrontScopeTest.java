@@ -259,14 +259,14 @@ class FrontScopeTest {
         assertThat(tasks.all()).hasSize(1);
     }
 
-    @Test
-    void fewRequestsThatCannotMoveDoLongWork() {
-        assertThatThrownBy(() -> IntStream.range(0, 10).forEach(_ -> {
+    @ParameterizedTest
+    @ValueSource(longs = {FrontBudget.OF_REQUEST / 4, 2 * FrontBudget.OF_REQUEST})
+    void fewRequestsThatCannotMoveDoLongWork(long steps) {
+        assertThatThrownBy(() -> IntStream.range(0, 20).forEach(_ -> {
                     FrontScope scope = scopeOf("busy", 0);
                     scope.awaitEntry(Placement.STATUS);
                     scope.beforeChange();
-                    CompletableFuture.runAsync(
-                                    () -> scope.spend(2 * FrontBudget.OF_REQUEST), Thread::startVirtualThread)
+                    CompletableFuture.runAsync(() -> scope.spend(steps), Thread::startVirtualThread)
                             .join();
                 }))
                 .hasMessageContaining("too many long requests");

@@ -4,6 +4,7 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.settings.IndexSettings;
 import java.util.ArrayList;
@@ -23,6 +24,9 @@ import java.util.Set;
  * excluded.
  */
 public final class IndexResolver {
+    /** The heap of a selected name in its set. */
+    private static final int NAME_BYTES = 64;
+
     /** The kinds of names that a request takes. */
     public enum Names {
         ALL(true, true),
@@ -131,6 +135,7 @@ public final class IndexResolver {
     }
 
     private void add(IndexMetadata index, String name) {
+        RequestScope.current().spend(NAME_BYTES);
         selected.computeIfAbsent(index.getName(), _ -> new ResolvedIndex(index, new LinkedHashSet<>()))
                 .names()
                 .add(name);
