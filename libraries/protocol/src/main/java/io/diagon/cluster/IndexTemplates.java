@@ -2,6 +2,7 @@ package io.diagon.cluster;
 
 import com.google.common.collect.Lists;
 import io.diagon.index.FieldTypes;
+import io.diagon.index.IndexNames;
 import io.diagon.index.Wildcards;
 import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.IndexDefinition;
@@ -44,10 +45,12 @@ public final class IndexTemplates {
                 .max(Comparator.comparingLong(IndexTemplate::getPriority));
     }
 
-    /** A pattern that matches everything does not apply to hidden indices. */
+    /** A pattern that matches everything does not apply to hidden indices. None applies to the results of tasks. */
     private static boolean matches(IndexTemplate template, String index, boolean isHidden) {
         List<String> patterns = template.getIndexPatternsList();
-        return !(isHidden && patterns.contains("*")) && Wildcards.matchesAny(patterns, index);
+        return !index.equals(IndexNames.TASKS)
+                && !(isHidden && patterns.contains("*"))
+                && Wildcards.matchesAny(patterns, index);
     }
 
     /** Whether an index name exists that both templates match. */

@@ -166,6 +166,25 @@ class IndirectRightsTest extends SecureClusterTest {
     }
 
     @Test
+    void noTemplateAndNoPipelineGetsTheResultsOfTasks() {
+        ADMIN.ok("DELETE", "/.tasks?ignore_unavailable", "");
+        ADMIN.ok("PUT", "/_ingest/pipeline/steal", """
+            {"processors": [{"set": {"field": "_index", "value": "stolen"}}]}""");
+        ADMIN.ok("PUT", "/_index_template/steal", """
+            {"index_patterns": [".tasks"], "data_stream": {}}""");
+        ADMIN.ok("PUT", "/merged", "");
+        for (int round = 0; round < 2; round++) {
+            String task = ADMIN.ok("POST", "/merged/_forcemerge?wait_for_completion=false", "")
+                    .get("task")
+                    .asString();
+            ADMIN.ok("GET", "/_tasks/" + task + "?wait_for_completion", "");
+            ADMIN.ok("PUT", "/.tasks/_settings", "{\"final_pipeline\": \"steal\"}");
+        }
+
+        assertThat(ADMIN.ok("GET", "/_data_stream", "").toString()).doesNotContain(".tasks");
+    }
+
+    @Test
     void aDocumentRunsNoPipelineOfAForbiddenIndex() {
         String pipeline = "{\"processors\": [{%s}]}";
         ADMIN.ok("PUT", "/_ingest/pipeline/last", pipeline.formatted("\"drop\": {}"));

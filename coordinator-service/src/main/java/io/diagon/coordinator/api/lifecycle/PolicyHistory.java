@@ -12,7 +12,6 @@ import io.diagon.protocol.cluster.AliasMetadata;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.lifecycle.ManagedIndex;
-import io.diagon.protocol.node.RefreshPolicy;
 import io.diagon.protocol.write.WriteOperation;
 import io.diagon.settings.PolicySettings;
 import java.time.Duration;
@@ -59,12 +58,7 @@ public final class PolicyHistory {
                 .build();
         try {
             createIfMissing();
-            var response = writes.execute(
-                    new BulkExecutor.BulkItem(ALIAS, operation, true, null, null),
-                    new BulkExecutor.BulkOptions(Access.UNRESTRICTED, RefreshPolicy.NONE, TIMEOUT, 1));
-            if (response.hasFailed()) {
-                throw new SearchException(response.result().getFailure());
-            }
+            writes.writeOwn(new BulkExecutor.BulkItem(ALIAS, operation, true, null, null), TIMEOUT, 1);
         } catch (SearchException failure) {
             LOG.warn("the history of policies lacks a step of [{}]: {}", index.getName(), failure.getMessage());
         }

@@ -8,7 +8,6 @@ import io.diagon.coordinator.core.cluster.MasterClient;
 import io.diagon.coordinator.core.search.fanout.DocumentReader;
 import io.diagon.coordinator.core.write.BulkExecutor;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkItem;
-import io.diagon.coordinator.core.write.BulkExecutor.BulkItemResponse;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkOptions;
 import io.diagon.coordinator.http.RestErrors;
 import io.diagon.coordinator.http.RestResponse;
@@ -16,7 +15,7 @@ import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.error.GrpcFailures;
-import io.diagon.error.SearchException;
+import io.diagon.index.IndexNames;
 import io.diagon.memory.CurrentUser;
 import io.diagon.memory.FairShare;
 import io.diagon.memory.RequestMemory;
@@ -25,7 +24,6 @@ import io.diagon.protocol.cluster.CreateIndexCommand;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.mapping.Dynamic;
 import io.diagon.protocol.mapping.IndexMapping;
-import io.diagon.protocol.node.RefreshPolicy;
 import io.diagon.protocol.write.GetResponse;
 import io.diagon.protocol.write.WriteOperation;
 import java.time.Duration;
@@ -34,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Keeps the results of background tasks in the index {@code .tasks}, so that they outlive their coordinator. */
 public final class TaskResults {
-    private static final String INDEX = ".tasks";
+    private static final String INDEX = IndexNames.TASKS;
     /** The member of a stored result with its user. Results of version 1.0 have none. */
     private static final String OWNER = "owner";
 
@@ -83,13 +81,8 @@ public final class TaskResults {
                 .setId(taskId)
                 .setSource(result)
                 .build();
-        BulkItemResponse response = writes.execute(
-                new BulkItem(INDEX, operation, false, null, null),
-                new BulkOptions(
-                        Access.UNRESTRICTED, RefreshPolicy.NONE, BulkOptions.DEFAULT_TIMEOUT, BulkOptions.FROM_INDEX));
-        if (response.hasFailed()) {
-            throw new SearchException(response.result().getFailure());
-        }
+        writes.writeOwn(
+                new BulkItem(INDEX, operation, false, null, null), BulkOptions.DEFAULT_TIMEOUT, BulkOptions.FROM_INDEX);
     }
 
     private void createIndex() {

@@ -9,6 +9,7 @@ import io.diagon.coordinator.core.access.resources.Resource;
 import io.diagon.coordinator.core.access.resources.SecuritySnapshot;
 import io.diagon.coordinator.core.access.resources.Tenancy;
 import io.diagon.coordinator.core.access.resources.UserVariables;
+import io.diagon.index.IndexNames;
 import io.diagon.protocol.cluster.IndexMetadata;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -156,8 +157,8 @@ public final class Privileges {
 
     /** The results of tasks quote the documents of all users. So a role has to name their index. */
     private static Predicate<String> guarded(Resource.IndexPermission permission, Tenancy tenancy) {
-        boolean namesTasks = permission.indexPatterns().contains(".tasks");
-        return name -> tenancy.guards(name) || (!namesTasks && name.equals(".tasks"));
+        boolean namesTasks = permission.indexPatterns().contains(IndexNames.TASKS);
+        return name -> tenancy.guards(name) || (!namesTasks && name.equals(IndexNames.TASKS));
     }
 
     /** A write may create the first index of a tenant. Only the Dashboards server creates the later ones. */

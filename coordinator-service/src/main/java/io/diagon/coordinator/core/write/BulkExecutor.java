@@ -117,6 +117,15 @@ public final class BulkExecutor {
         return ingest.execute(authorized(items, options), options);
     }
 
+    /** Writes a document of the cluster itself. It runs no pipeline, because that would have all permissions too. */
+    public void writeOwn(BulkItem item, Duration timeout, int activeCopies) {
+        BulkOptions options = new BulkOptions(Access.UNRESTRICTED, RefreshPolicy.NONE, timeout, activeCopies);
+        BulkItemResponse response = executeAll(List.of(item), options).getFirst();
+        if (response.hasFailed()) {
+            throw new SearchException(response.result().getFailure());
+        }
+    }
+
     /** Is comparable, so a hash table stays fast if a sender chooses names with the same hash. */
     private record Key(String name, boolean requireAlias, WriteOperation.Type type) implements Comparable<Key> {
         Key(BulkItem item) {

@@ -4,6 +4,7 @@ import io.diagon.coordinator.core.access.resources.Resource.ActionGroup;
 import io.diagon.coordinator.core.access.resources.Resource.IndexPermission;
 import io.diagon.coordinator.core.access.resources.Resource.Role;
 import io.diagon.coordinator.core.access.resources.Resource.TenantPermission;
+import io.diagon.index.IndexNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -76,7 +77,7 @@ final class BuiltInResources {
                         "Runs OpenSearch Dashboards",
                         List.of("cluster_monitor", "cluster_composite_ops", "cluster_manage_index_templates"),
                         on(DASHBOARDS, "indices_all"),
-                        on(List.of(".tasks"), "indices_all"),
+                        on(List.of(IndexNames.TASKS), "indices_all"),
                         on(ALL, "indices:admin/aliases/get")));
     }
 
