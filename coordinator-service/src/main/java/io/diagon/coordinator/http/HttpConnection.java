@@ -75,7 +75,7 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
     /** Whether a login has failed, and none has succeeded. */
     private volatile boolean isRefused;
 
-    /** Of the last request, if that was admitted for a user. It counts in the user's share until this closes. */
+    /** Of the current request, if that was admitted for a user. It counts in the user's share until this closes. */
     private volatile @Nullable RequestMemory counted;
 
     /** The heap of the head of the last request. */
@@ -395,8 +395,10 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
         isProcessing = false;
         processed = null;
         scope = null;
+        boolean wasCounted = counted != null;
+        counted = null; // no account pays for what an idle connection holds
         if (keepAlive && !connections.stopping()) {
-            if (counted == null) {
+            if (!wasCounted) {
                 awaitsNextPass = true;
                 var _ = context().executor().schedule(this::onNextPass, 0, TimeUnit.NANOSECONDS);
             }

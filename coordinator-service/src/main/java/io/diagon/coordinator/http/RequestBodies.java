@@ -171,6 +171,9 @@ final class RequestBodies {
             }
             inFlight.release(memory.user(), reserved);
             reserved = 0;
+            // After an early answer, the connection keeps this object until the client ends the body.
+            size = 0;
+            bytes = EMPTY;
             memory.close();
         }
     }

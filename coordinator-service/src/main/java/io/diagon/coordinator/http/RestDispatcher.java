@@ -292,6 +292,7 @@ final class RestDispatcher implements AutoCloseable {
             cause = null;
             trace.inject(request.headers()::set);
             RELAYS.execute(() -> {
+                front.memory().abandon(); // the actions that wait for this may hold the first attempt
                 front.memory().close();
                 CurrentUser.run(body.memory().user(), relay);
             });

@@ -42,6 +42,15 @@ class RequestBodiesTest {
         }
     }
 
+    @Test
+    void aClosedBodyHoldsNoBytes() {
+        RequestBodies.Body body = bodies.open("");
+        body.add(Unpooled.wrappedBuffer(new byte[MAX_BYTES]));
+        body.close();
+
+        assertThat(body.content().size()).isZero();
+    }
+
     private static void assertRefused(ErrorCode code, ThrowingCallable work) {
         assertThatThrownBy(work)
                 .isInstanceOfSatisfying(

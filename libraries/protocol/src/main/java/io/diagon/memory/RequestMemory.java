@@ -139,6 +139,7 @@ public final class RequestMemory implements MemoryAccount, AutoCloseable {
             breaker.release(user, held);
             parts.forEach(RequestMemory::close);
             onClose.forEach(Runnable::run);
+            onClose.clear(); // the actions may hold the whole request
         }
     }
 }

@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.settings.ClusterSettings;
+import java.lang.ref.Reference;
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -29,6 +33,21 @@ class RequestBreakerTest {
         }
         assertThat(breaker.usedBytes()).isZero();
         assertThat(breaker.tripped()).isEqualTo(1);
+    }
+
+    @Test
+    void aClosedRequestHoldsNoAction() {
+        RequestMemory request = new RequestBreaker(() -> 100).open();
+        List<String> search = new ArrayList<>();
+        WeakReference<Object> held = new WeakReference<>(search);
+        request.part().onClose(search::clear);
+        search = null;
+
+        request.close();
+
+        System.gc();
+        assertThat(held.get()).isNull();
+        Reference.reachabilityFence(request);
     }
 
     @Test
