@@ -244,7 +244,7 @@ final class FrontScope extends RequestScope implements ClusterStateWatcher.Reade
     /** A request that cannot move pays for what its entry does not cover. One that polls pays for one round. */
     @Override
     public void onResponse(MessageLite response) {
-        if (share.equals(budget.fixed()) && !isInFront()) {
+        if ((share.equals(budget.fixed()) || administration != null) && !isInFront()) {
             long unpaid = addResponse((long) RESPONSE_FACTOR * response.getSerializedSize());
             if (unpaid > 0) {
                 memory.add(unpaid, "<node_response>");

@@ -138,7 +138,7 @@ public final class RepositoryGrpcService extends RepositoryServiceGrpc.Repositor
         Calls.answerLater(observer, breaker, request, request.getUser(), memory -> {
             SnapshotMetadata metadata =
                     repositories.get(request.getRepository()).metadata(request.getSnapshotUuid());
-            memory.add(metadata.getSerializedSize(), "<snapshot_metadata>");
+            memory.add(MessageHeap.of(metadata), "<snapshot_metadata>");
             return CompletableFuture.completedFuture(metadata);
         });
     }
