@@ -107,6 +107,7 @@ class CrossClusterSearchTest extends SharedClusterTest {
         "shard { memory_limit_bytes: 1 }, memory_limit_bytes",
         "shard { size: 4000000000 }, size",
         "fetch { rules {} }, rules",
+        "shard { query { function_score { boost_mode: 7 } } }, FunctionScore",
         "shard { aggregations { top_hits: \"\" } }, top_hits"
     })
     void aParsedBodyHasOnlyAllowedFields(String body, String field) throws Exception {

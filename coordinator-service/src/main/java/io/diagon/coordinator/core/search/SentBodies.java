@@ -1,8 +1,10 @@
 package io.diagon.coordinator.core.search;
 
+import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Message;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.search.SearchBody;
+import java.util.List;
 import java.util.Set;
 
 /**
@@ -31,6 +33,7 @@ final class SentBodies {
         SearchBody body = sent.toBuilder()
                 .setShard(sent.getShard().toBuilder().clearRules())
                 .build();
+        requireKnown(body);
         allowOnly(body, BODY);
         allowOnly(body.getShard(), SHARD);
         allowOnly(body.getFetch(), FETCH);
@@ -43,9 +46,26 @@ final class SentBodies {
     private static void allowOnly(Message message, Set<String> names) {
         message.getAllFields().forEach((field, value) -> {
             if (!names.contains(field.getName()) || (value instanceof Integer size && size < 0)) {
-                throw SearchException.invalid(
-                        "the search of another cluster has a forbidden value [" + field.getFullName() + "]");
+                throw forbidden(field.getFullName());
             }
         });
+    }
+
+    /** Protobuf keeps unknown fields and unknown numbers of enums, and would pass them to the engine. */
+    private static void requireKnown(Object value) {
+        switch (value) {
+            case Message message
+            when message.getUnknownFields().getSerializedSize() > 0 ->
+                throw forbidden(message.getDescriptorForType().getFullName());
+            case Message message -> message.getAllFields().values().forEach(SentBodies::requireKnown);
+            case List<?> elements -> elements.forEach(SentBodies::requireKnown);
+            case EnumValueDescriptor constant
+            when constant.getIndex() < 0 -> throw forbidden(constant.getType().getFullName());
+            default -> {}
+        }
+    }
+
+    private static SearchException forbidden(String name) {
+        return SearchException.invalid("the search of another cluster has a forbidden value [" + name + "]");
     }
 }
