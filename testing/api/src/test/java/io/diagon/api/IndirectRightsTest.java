@@ -75,8 +75,33 @@ class IndirectRightsTest extends SecureClusterTest {
         ADMIN.ok("PUT", "/_template/open", "{\"index_patterns\": [\"shipped-open\"], \"aliases\": {\"home\": {}}}");
         assertThat(shipper.status("POST", "/shipped/_rollover/shipped-open", ""))
                 .isEqualTo(403);
+        assertThat(shipper.status("POST", "/shipped/_rollover/%3Cshipped-%7Bnow%7D-1%3E", ""))
+                .isEqualTo(403);
         shipper.ok("POST", "/shipped/_rollover/shipped-2", "");
         shipper.ok("PUT", "/home-3", backing.formatted("home-stream"));
+        Client reader = user("forger", """
+            {"index_permissions": [{"index_patterns": ["forged*"], "allowed_actions": ["*"]},
+              {"index_patterns": ["audit"], "allowed_actions": ["indices:data/read/*", "*/update*", "*/create"]}]}""");
+        assertThat(reader.status("PUT", "/forged", backing.formatted("audit"))).isEqualTo(403);
+    }
+
+    @Test
+    void theStatisticsOfADataStreamShowNoValueToAMonitor() {
+        ADMIN.ok("PUT", "/_index_template/timed", "{\"index_patterns\": [\"timed\"], \"data_stream\": {}}");
+        ADMIN.ok("POST", "/timed/_doc?refresh=true", "{\"@timestamp\": 90123}");
+        String role = "{\"index_permissions\": [{\"index_patterns\": [\"timed\"], \"allowed_actions\": [%s]}]}";
+        String latest = "/data_streams/0/maximum_timestamp";
+
+        assertThat(user("watcher", role.formatted("\"indices:monitor/*\""))
+                        .ok("GET", "/_data_stream/timed/_stats", "")
+                        .at(latest)
+                        .asLong())
+                .isZero();
+        assertThat(user("searcher", role.formatted("\"indices:monitor/*\", \"read\""))
+                        .ok("GET", "/_data_stream/timed/_stats", "")
+                        .at(latest)
+                        .asLong())
+                .isEqualTo(90123);
     }
 
     @Test

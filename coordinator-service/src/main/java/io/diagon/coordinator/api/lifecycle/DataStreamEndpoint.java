@@ -158,8 +158,12 @@ final class DataStreamEndpoint implements RestEndpoint {
                 .mapToLong(index -> StatsCollector.storeBytes(byIndex.getOrDefault(index.getUuid(), List.of())))
                 .sum();
         Map<String, Long> latest = new HashMap<>();
-        streams.forEach((name, indices) -> latest.put(
-                name, timestamps.of(name, indices.getLast().getBacking().getTimestampField(), request)));
+        streams.forEach((name, indices) -> {
+            if (indices.stream().allMatch(request.access()::maySearch)) {
+                latest.put(
+                        name, timestamps.of(name, indices.getLast().getBacking().getTimestampField(), request));
+            }
+        });
         return RestResponse.object(json -> {
             CopyStatsWriter.writeShardCounts(state, all, collected, json);
             json.writeNumberProperty("data_stream_count", streams.size())

@@ -16,7 +16,7 @@ import org.springframework.stereotype.Component;
 final class LatestTimestamps {
     private static final SearchOptions OPTIONS = SearchOptions.DEFAULT
             .withIndices(new IndexOptions(true, true, true, false, false))
-            .withPipeline(PipelineChoice.DEFAULT.forRequest());
+            .withPipeline(PipelineChoice.NONE);
 
     private final Searches searches;
 

@@ -114,7 +114,7 @@ public final class Rollovers {
                     IndexTemplates.forIndex(state, name, false).getAliasesMap().keySet();
             Set<String> ifHidden =
                     IndexTemplates.forIndex(state, name, true).getAliasesMap().keySet();
-            access.checkRollover(target, old.getName(), name, Sets.union(ofTemplates, ifHidden), newName.isEmpty());
+            access.checkRollover(target, old.getName(), name, newName, Sets.union(ofTemplates, ifHidden));
             access.checkAliasesOfNew(name, command.getIndex().getAliasesMap().keySet());
             if (ofTemplates.contains(target)) {
                 throw invalid("Rollover alias [" + target

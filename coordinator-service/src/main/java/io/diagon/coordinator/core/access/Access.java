@@ -219,13 +219,14 @@ public record Access(
     /**
      * Checks the alias that a rollover passes on. It must give the user no permission that the name of the new index
      * does not. The next name of a series needs only the permissions that the old name had. A chosen name must not let
-     * the user read the documents that others write to the alias.
+     * the user read the documents that others write to the alias. With date math, it stands for any later name.
      *
+     * @param chosen the name as the request has it; empty: the next name of the series
      * @param ofTemplates the aliases that templates give to the new index
      */
-    public void checkRollover(
-            String alias, String oldName, String newName, Set<String> ofTemplates, boolean isNextName) {
+    public void checkRollover(String alias, String oldName, String newName, String chosen, Set<String> ofTemplates) {
         Privileges privileges = user.privileges();
+        boolean isNextName = chosen.isEmpty();
         for (Action each : Action.values()) {
             if (!privileges.isUnrestricted(each)
                     && privileges.permits(each, alias)
@@ -233,10 +234,16 @@ public record Access(
                     && (!isNextName || privileges.permits(each, oldName))) {
                 throw to(each).denied(newName);
             }
-            if (!isNextName
-                    && Stream.concat(Stream.of(newName), ofTemplates.stream())
-                            .map(name -> name.replace("{index}", newName))
-                            .anyMatch(name -> readsMore(each, name, alias) && readsMore(each, name, oldName))) {
+            if (isNextName
+                    || !each.showsDocuments()
+                    || privileges.permits(each, alias)
+                    || privileges.permits(each, oldName)) {
+                continue;
+            }
+            if (chosen.equals(newName)
+                    ? Stream.concat(Stream.of(newName), ofTemplates.stream())
+                            .anyMatch(name -> privileges.permits(each, name.replace("{index}", newName)))
+                    : privileges.permits(each)) {
                 throw to(each).denied(alias);
             }
         }
@@ -254,24 +261,16 @@ public record Access(
 
     /**
      * Checks a new index that joins a data stream. It gets the documents of the stream, and the permissions on the
-     * stream apply to it. So neither name must let the user read more than the other.
+     * stream apply to it. So the user needs the same permissions on both names.
      */
     public void checkBacking(String name, String stream, long generation) {
         boolean isNamedAfterStream = name.equals(DataStreams.indexName(stream, generation));
+        Privileges privileges = user.privileges();
         for (Action each : Action.values()) {
-            if (!isNamedAfterStream && (readsMore(each, name, stream) || readsMore(each, stream, name))) {
+            if (!isNamedAfterStream && privileges.permits(each, name) != privileges.permits(each, stream)) {
                 throw to(each).denied(name);
             }
         }
-    }
-
-    /** Whether the action shows documents, and is permitted on the first name only. */
-    private boolean readsMore(Action each, String name, String other) {
-        boolean shows = each.isRead() || each == Action.UPDATE || each == Action.UPDATE_BY_QUERY;
-        return shows
-                && each.scope() == Action.Scope.INDEX
-                && user.privileges().permits(each, name)
-                && !user.privileges().permits(each, other);
     }
 
     /** Checks the aliases of an index that does not exist yet. */
@@ -342,8 +341,14 @@ public record Access(
         return !isUnrestricted() && !user.privileges().rules(index).masked().isEmpty();
     }
 
-    /** Checks a shard that is read, and returns the {@code ReadRestriction} for its requests; empty: none. */
+    /**
+     * Checks a shard that is read, and returns the {@code ReadRestriction} for its requests; empty: none. An action
+     * that shows no documents needs the permission to search.
+     */
     public ByteString restriction(ClusterState state, ShardId shard) {
+        if (!action.showsDocuments()) {
+            return to(Action.SEARCH).restriction(state, shard);
+        }
         if (isUnrestricted()) {
             return ByteString.EMPTY;
         }

@@ -217,6 +217,11 @@ public enum Action {
         return permission.startsWith("indices:data/read") || this == SQL || this == PPL;
     }
 
+    /** Whether the permission on an index lets a user see its documents. */
+    boolean showsDocuments() {
+        return scope == Scope.INDEX && (isRead() || this == UPDATE || this == UPDATE_BY_QUERY);
+    }
+
     /** Whether the action shows no documents of an index and changes none. */
     boolean onlyMonitors() {
         return scope != Scope.INDEX || permission.startsWith("indices:monitor/");
