@@ -12,6 +12,7 @@ import io.diagon.error.SearchException;
 import io.diagon.memory.CpuScheduler;
 import io.diagon.memory.CurrentUser;
 import io.diagon.memory.FairShare;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.aggregation.Aggregation;
@@ -95,15 +96,16 @@ final class NodeReduce {
     private NodeResponse merge(List<Aggregation> aggregations, NodeResponse response) {
         try (RequestMemory work = memory.part();
                 RequestMemory share = MERGES.open(FairShare.NO_USER)) {
-            PartialReduce reduce = new PartialReduce(aggregations, (bytes, label) -> {
+            MemoryAccount account = (bytes, label) -> {
                 requireTime();
                 share.add(bytes, label);
                 work.add(bytes, label);
-            });
+            };
+            PartialReduce reduce = new PartialReduce(aggregations, account);
             NodeResponse.Builder combined = response.toBuilder().setIsCombined(true);
             ShardResult.Builder first = null;
             for (ShardResult.Builder result : combined.getResultsBuilderList()) {
-                requireTime();
+                account.add(2L * result.getResponse().size(), "<query_results>"); // the hits are decoded and encoded
                 List<ByteString> partials = new ArrayList<>();
                 Empty.Builder rest = Empty.newBuilder(); // keeps all fields encoded, because it knows none
                 EncodedFields.split(

@@ -12,6 +12,7 @@ import io.diagon.protocol.search.ShardSearchRequest;
 import io.diagon.protocol.search.ShardSearchResponse;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -64,6 +65,16 @@ class NodeReduceTest {
         assertThat(reduce(1 << 20, true)).isEqualTo(shards.build());
         request.setMayCombine(false);
         assertThat(reduce(1 << 20, false)).isEqualTo(shards.build());
+    }
+
+    @Test
+    void theCopiesOfLargeHitsNeedMemory() {
+        ShardSearchResponse.Builder shard = ShardSearchResponse.newBuilder();
+        shard.getTopHitsBuilder().addAllDocs(Collections.nCopies(1 << 20, 1));
+        shard.addAggregationsBuilder().getStatsBuilder().setCount(3);
+        shards.addResultsBuilder().setOrdinal(22).setResponse(shard.build().toByteString());
+
+        assertThat(reduce(1 << 20, false).getIsCombined()).isFalse();
     }
 
     private NodeResponse reduce(long limitBytes, boolean isLate) {
