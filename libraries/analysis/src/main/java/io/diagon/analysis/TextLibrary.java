@@ -2,6 +2,7 @@ package io.diagon.analysis;
 
 import io.diagon.analysis.AnalyzerCalls.Analyzers;
 import io.diagon.date.DateFormat;
+import io.diagon.date.DateRequests;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MessageHeap;
@@ -9,10 +10,6 @@ import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.text.TextRequest;
 import io.diagon.protocol.text.TextResponse;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.time.ZoneId;
-import java.time.ZoneOffset;
-import java.time.temporal.ChronoField;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -25,13 +22,10 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the {@link TextRequest}s of the engine. It parses dates and finds hexagons itself, and passes all else to
- * the worker. The shards of an index share its analyzers. The node keeps only their definition. Thread-safe.
+ * Answers the {@link TextRequest}s of the engine. It parses most dates and finds hexagons itself, and passes all else
+ * to the worker. The shards of an index share its analyzers. The node keeps only their definition. Thread-safe.
  */
 public final class TextLibrary {
-    private static final Instant EARLIEST = Instant.ofEpochMilli(Long.MIN_VALUE);
-    private static final Instant LATEST = Instant.ofEpochMilli(Long.MAX_VALUE);
-
     private static final long MAX_REPLACED_BYTES = 16 << 20;
 
     private static final class Shared {
@@ -87,7 +81,11 @@ public final class TextLibrary {
                 case ANALYZE -> {
                     return calls.analyze(analyzersOf(request), request, dictionaries.directory());
                 }
-                case DATE -> parse(request.getDate(), response);
+                case DATE -> {
+                    return needsWorker(request.getDate())
+                            ? calls.answer(null, request)
+                            : DateRequests.parse(request.getDate());
+                }
                 case HEXAGONS -> {
                     TextCaller.requireMayWait();
                     Hexagons.find(request.getHexagons(), response);
@@ -209,21 +207,15 @@ public final class TextLibrary {
         }
     }
 
-    private static void parse(TextRequest.Date date, TextResponse.Builder response) {
+    /** The JDK keeps the zone names of each locale until its process ends. Those of all locales take 120 MB. */
+    private static boolean needsWorker(TextRequest.Date date) {
         if (!DateFormat.isCached(date.getFormat(), date.getLocale())) {
             TextCaller.requireMayWait();
         }
-        DateFormat format = DateFormat.of(date.getFormat(), date.getLocale());
-        if (format.hasZoneNames()) {
-            TextCaller.requireMayWait();
+        if (!DateFormat.of(date.getFormat(), date.getLocale()).hasZoneNames()) {
+            return false;
         }
-        ZoneId zone = date.getTimeZone().isEmpty() ? ZoneOffset.UTC : ZoneId.of(date.getTimeZone());
-        Instant time = date.hasText() ? format.parse(date.getText(), zone, date.getRoundUp()) : null;
-        if (time != null) {
-            time = time.isBefore(EARLIEST) ? EARLIEST : time.isAfter(LATEST) ? LATEST : time; // as in OpenSearch
-            response.setMatches(true)
-                    .setEpochMillis(time.toEpochMilli())
-                    .setNanos(time.get(ChronoField.NANO_OF_SECOND) % 1_000_000);
-        }
+        TextCaller.requireMayWait();
+        return date.hasText() && !date.getLocale().isEmpty();
     }
 }

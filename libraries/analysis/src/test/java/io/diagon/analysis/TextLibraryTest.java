@@ -255,6 +255,21 @@ class TextLibraryTest {
     }
 
     @Test
+    void theZoneNamesOfALocaleAreOnlyInTheWorker() {
+        TextWorker worker = new TextWorker();
+        TextRequest.Builder request = TextRequest.newBuilder();
+        request.getDateBuilder()
+                .setFormat("yyyy-MM-dd HH zzzz")
+                .setLocale("de")
+                .setText("1970-01-01 02 Mitteleuropäische Normalzeit");
+        try (Supervisor supervisor = worker.useProcesses(64 << 20, new Ledger())) {
+            assertThat(new TextLibrary(worker).answer(request.build()).getEpochMillis())
+                    .isEqualTo(3_600_000);
+            assertThat(supervisor.workers()).hasSize(1);
+        }
+    }
+
+    @Test
     void aLostFileMakesNoTextInvalid(@TempDir Path files) {
         TextWork.Builder work = TextWork.newBuilder().setDefinitionId(-1);
         work.getDefinitionBuilder()

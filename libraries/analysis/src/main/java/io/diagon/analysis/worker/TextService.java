@@ -3,6 +3,7 @@ package io.diagon.analysis.worker;
 import com.google.common.base.Throwables;
 import io.diagon.analysis.lucene.LuceneAnalysis;
 import io.diagon.analysis.lucene.TokenWriter;
+import io.diagon.date.DateRequests;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestScope;
@@ -84,6 +85,10 @@ public final class TextService {
 
     private void analyze(TextWork work, CpuBudget budget, TextWorkResult.Builder result) throws IOException {
         TextRequest request = work.getText();
+        if (request.hasDate()) {
+            result.setText(DateRequests.parse(request.getDate()));
+            return;
+        }
         if (request.hasMatch()) {
             budget.beginText(request.getMatch().getText().length());
             result.getTextBuilder()
