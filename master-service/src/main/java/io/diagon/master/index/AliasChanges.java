@@ -2,6 +2,8 @@ package io.diagon.master.index;
 
 import static io.diagon.error.SearchException.invalid;
 
+import com.google.common.collect.HashMultiset;
+import com.google.common.collect.Multiset;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.DataStreams;
 import io.diagon.cluster.Snapshots;
@@ -9,13 +11,11 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.IndexNames;
 import io.diagon.master.state.Decision;
-import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.AliasMetadata;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.UpdateAliasesCommand;
 import io.diagon.protocol.record.ClusterRecord;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -79,13 +79,11 @@ public final class AliasChanges {
             }
         }
         changed.forEach((uuid, builder) -> indices.put(uuid, builder.build()));
+        Multiset<String> writers = HashMultiset.create();
+        indices.values().forEach(index -> writeAliases(index).forEach(writers::add));
         for (IndexMetadata index : indices.values()) {
             if (!index.equals(state.indices().get(index.getName()))) {
-                index.getAliasesMap().forEach((name, alias) -> {
-                    if (alias.getIsWriteIndex()) {
-                        checkOneWriteIndex(indices.values(), name);
-                    }
-                });
+                writeAliases(index).forEach(alias -> checkOneWriteIndex(alias, writers.count(alias)));
                 records.add(Decision.put(index.toBuilder()
                         .setAliasesVersion(index.getAliasesVersion() + 1)
                         .build()));
@@ -99,14 +97,11 @@ public final class AliasChanges {
         check(state.indices().keySet(), alias, index);
         checkNoDataStream(state, alias);
         if (metadata.getIsWriteIndex()) {
-            IndexMetadata added = IndexMetadata.newBuilder()
-                    .setName(index)
-                    .putAliases(alias, metadata)
-                    .build();
-            checkOneWriteIndex(
-                    Stream.concat(state.members(alias).stream(), Stream.of(added))
-                            .toList(),
-                    alias);
+            long others = state.members(alias).stream()
+                    .filter(member -> member.getAliasesOrDefault(alias, AliasMetadata.getDefaultInstance())
+                            .getIsWriteIndex())
+                    .count();
+            checkOneWriteIndex(alias, others + 1);
         }
     }
 
@@ -130,12 +125,13 @@ public final class AliasChanges {
         }
     }
 
-    private static void checkOneWriteIndex(Collection<IndexMetadata> indices, String alias) {
-        RequestScope.current().spend(indices.size());
-        long writers = indices.stream()
-                .filter(index -> index.getAliasesOrDefault(alias, AliasMetadata.getDefaultInstance())
-                        .getIsWriteIndex())
-                .count();
+    private static Stream<String> writeAliases(IndexMetadata index) {
+        return index.getAliasesMap().entrySet().stream()
+                .filter(alias -> alias.getValue().getIsWriteIndex())
+                .map(Map.Entry::getKey);
+    }
+
+    private static void checkOneWriteIndex(String alias, long writers) {
         if (writers > 1) { // their names may be hidden from the user
             throw invalid("alias [" + alias + "] has more than one write index");
         }
