@@ -36,6 +36,11 @@ v1::Explanation& add_detail(v1::Explanation& out, float value, std::string descr
   return detail;
 }
 
+const char* mode_name(std::span<const char* const> names, int mode) {
+  if (mode < 0 || mode >= std::ssize(names)) reject_argument("unknown mode [" + std::to_string(mode) + "]");
+  return names[static_cast<size_t>(mode)];
+}
+
 uint32_t add_matches(const std::vector<std::unique_ptr<Weight>>& clauses, size_t segment, uint32_t doc,
                      v1::Explanation& out) {
   uint32_t matches = 0;
@@ -60,7 +65,7 @@ void BestMatch::add(const Weight& weight, size_t segment, uint32_t doc) {
 void BestMatch::explain(const char* kind, v1::NestedQuery::ScoreMode mode, v1::Explanation& out) {
   constexpr const char* kModes[] = {"avg", "sum", "min", "max", "none"};
   out.set_description("Score based on " + std::to_string(matches_) + " " + kind + " docs, using score mode " +
-                      kModes[mode] + ", best match:");
+                      mode_name(kModes, mode) + ", best match:");
   *out.add_details() = std::move(best_);
 }
 

@@ -2,6 +2,7 @@
 
 #include <cstdint>
 #include <memory>
+#include <span>
 #include <string>
 #include <vector>
 
@@ -17,6 +18,9 @@ void explain(const Weight& weight, size_t segment, uint32_t doc, v1::Explanation
 
 // Adds a number that a score is computed from, and returns it.
 v1::Explanation& add_detail(v1::Explanation& out, float value, std::string description);
+
+// The name of a score mode or boost mode. Protobuf accepts any number for an enum, so this rejects unknown ones.
+const char* mode_name(std::span<const char* const> names, int mode);
 
 // Adds the explanations of the clauses that match, and returns how many these are.
 uint32_t add_matches(const std::vector<std::unique_ptr<Weight>>& clauses, size_t segment, uint32_t doc,

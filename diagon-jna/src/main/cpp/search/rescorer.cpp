@@ -72,7 +72,7 @@ void Rescorer::explain(size_t segment, uint32_t doc, bool in_window, v1::Explana
   constexpr const char* kModes[] = {"sum of:", "product of:", "avg of:", "max of:", "min of:"};
   combined.set_match(true);
   combined.set_value(combine(score, second.value()));
-  combined.set_description(kModes[spec_.score_mode()]);
+  combined.set_description(mode_name(kModes, spec_.score_mode()));
   *combined.add_details() = std::move(first);
   weigh(second, spec_.rescore_query_weight(), "secondaryWeight", *combined.add_details());
   out = std::move(combined);

@@ -84,5 +84,18 @@ TEST_F(MalformedRequestsTest, SuggestsNothingIfNoTermMayBeInspected) {
   }
 }
 
+TEST_F(MalformedRequestsTest, RejectsTheExplanationOfAnUnknownMode) {
+  request.mutable_fetch()->set_explain(true);
+  auto& functions = *request.mutable_fetch()->mutable_query()->mutable_function_score();
+  functions.add_functions()->set_weight(2);
+  const uint32_t doc = 0;
+  auto explain = [&] { fetch(*fixture.shard().snapshot(), request.fetch().SerializeAsString(), &doc, 1); };
+  EXPECT_NO_THROW(explain());
+  for (int mode : {-1, 6, 2'000'000'000}) {
+    functions.set_boost_mode(static_cast<v1::FunctionScoreQuery::BoostMode>(mode));
+    EXPECT_THROW(explain(), Error) << mode;
+  }
+}
+
 }  // namespace
 }  // namespace diagon

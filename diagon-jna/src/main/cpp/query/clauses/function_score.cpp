@@ -132,7 +132,7 @@ class FunctionScoreWeight final : public Weight {
   void explain(size_t segment, uint32_t doc, v1::Explanation& out) const override {
     constexpr const char* kBoostModes[] = {"product", "second", "sum", "avg", "max", "min"};
     constexpr const char* kScoreModes[] = {"multiply", "sum", "avg", "first", "max", "min"};
-    out.set_description(std::string("function score, ") + kBoostModes[functions_.boost_mode] + " of:");
+    out.set_description(std::string("function score, ") + mode_name(kBoostModes, functions_.boost_mode) + " of:");
     diagon::explain(*query_, segment, doc, *out.add_details());
     if (!out.match()) {
       out.set_description("no match on the query, or the score is less than min_score");
@@ -142,7 +142,7 @@ class FunctionScoreWeight final : public Weight {
     if (explain_by_script(segment, doc, query_score, out)) return;
     CombinedFunctions::Factor factor;
     v1::Explanation& combined =
-        add_detail(out, 0, std::string("functions, score mode ") + kScoreModes[functions_.score_mode]);
+        add_detail(out, 0, std::string("functions, score mode ") + mode_name(kScoreModes, functions_.score_mode));
     for (const auto& function : functions_.functions) {
       auto filter = function.filter == nullptr ? nullptr : function.filter->scorer(segment);
       if (function.filter != nullptr && (filter == nullptr || !score_of(*filter, doc, false))) continue;
