@@ -10,6 +10,7 @@ namespace diagon {
 CompositeKeys::CompositeKeys(const google::protobuf::RepeatedPtrField<v1::KeySource>& specs, const char* aggregation,
                              const AggregationContext& context)
     : context_(context) {
+  if (specs.empty()) reject_argument("a key must have at least one source");
   if (specs.size() > DepthGuard::kMaxDepth)  // `combine` calls itself for each part, too often for a guard
     reject_argument("a key may have at most [" + std::to_string(DepthGuard::kMaxDepth) + "] sources");
   uint32_t word = 0, used = 0;

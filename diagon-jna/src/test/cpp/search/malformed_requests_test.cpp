@@ -97,5 +97,10 @@ TEST_F(MalformedRequestsTest, RejectsTheExplanationOfAnUnknownMode) {
   }
 }
 
+TEST_F(MalformedRequestsTest, RejectsACompositeAggregationWithoutSources) {
+  request.add_aggregations()->mutable_composite()->set_size(1);
+  EXPECT_THROW(fixture.search(request), Error);
+}
+
 }  // namespace
 }  // namespace diagon
