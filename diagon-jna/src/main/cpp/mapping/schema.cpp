@@ -315,6 +315,7 @@ FieldDef* Schema::add_field(const v1::FieldMapping& mapping, const std::string& 
     field.analyzer = index_analyzer(mapping.analyzer());
   }
   if (mapping.type() == v1::CONSTANT_KEYWORD) {
+    if (!field.null_value) throw Error(ErrorCode::kMapperParsing, "a constant_keyword needs a value [" + name + "]");
     field.constant = true;
     if (added) constants_.push_back(&field);
   }

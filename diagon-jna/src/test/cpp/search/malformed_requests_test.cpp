@@ -102,5 +102,12 @@ TEST_F(MalformedRequestsTest, RejectsACompositeAggregationWithoutSources) {
   EXPECT_THROW(fixture.search(request), Error);
 }
 
+TEST_F(MalformedRequestsTest, RejectsAConstantKeywordWithoutAValue) {
+  v1::IndexMapping mapping;
+  mapping.add_properties()->set_name("constant");
+  mapping.mutable_properties(0)->set_type(v1::CONSTANT_KEYWORD);
+  EXPECT_THROW(Schema(mapping, fixture.shard().schema()->shared_analyzers()), Error);
+}
+
 }  // namespace
 }  // namespace diagon
