@@ -109,5 +109,14 @@ TEST_F(MalformedRequestsTest, RejectsAConstantKeywordWithoutAValue) {
   EXPECT_THROW(Schema(mapping, fixture.shard().schema()->shared_analyzers()), Error);
 }
 
+TEST_F(MalformedRequestsTest, IgnoresADerivedFieldWithoutAName) {
+  v1::DerivedField& field = (*request.mutable_derived()->mutable_by_name())[""];
+  field.set_type(v1::KEYWORD);
+  field.set_prefilter_field("body");
+  request.mutable_query()->mutable_term()->mutable_value()->set_string_value("a");
+  EXPECT_TRUE(fixture.ids(fixture.search(request)).empty());
+  EXPECT_EQ(v1::TermQuery().field(), "");
+}
+
 }  // namespace
 }  // namespace diagon

@@ -73,7 +73,7 @@ DerivedField::Index::Index(const QueryContext& outer, std::unique_ptr<const Shar
 }
 
 const v1::DerivedField* DerivedField::definition(const QueryContext& context, const std::string& name) {
-  if (context.derived->are_disabled()) return nullptr;
+  if (name.empty() || context.derived->are_disabled()) return nullptr;
   for (const auto* defined : {&context.derived->by_name(), &context.schema().mapping().derived()}) {
     if (defined->empty()) continue;
     auto found = defined->find(name.substr(0, name.find('.')));

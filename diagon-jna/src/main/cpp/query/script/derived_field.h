@@ -26,7 +26,7 @@ class DerivedField {
     std::vector<std::string> sources;
   };
 
-  // The definition of the field, or of the object around it. Null if the name is mapped, or not derived.
+  // The definition of the field, or of the object around it. Null if the name is empty, mapped, or not derived.
   static const v1::DerivedField* definition(const QueryContext& context, const std::string& name);
   // Null if there is no definition, or if no document shows the type of a path in an object.
   static std::unique_ptr<const DerivedField> find(const QueryContext& context, const std::string& name);
