@@ -217,6 +217,7 @@ const Snapshot& Compiler::documents_with(const FieldDef& field) const {
 Compiler::FieldStatistics Compiler::statistics(const FieldDef& field) const {
   if (context_.statistics != nullptr) {
     for (const auto& known : context_.statistics->fields()) {
+      CancellationScope::spend(1);
       if (known.name() == field.name) return {known.doc_count(), known.sum_total_term_freq(), known.sum_doc_freq()};
     }
   }
@@ -235,6 +236,7 @@ Compiler::FieldStatistics Compiler::statistics(const FieldDef& field) const {
 TermStatistics Compiler::statistics(const FieldDef& field, const std::string& term) const {
   if (context_.statistics != nullptr) {
     for (const auto& statistics : context_.statistics->fields()) {
+      CancellationScope::spend(1 + static_cast<uint64_t>(statistics.terms_size()));
       if (statistics.name() != field.name) continue;
       for (const auto& known : statistics.terms()) {
         if (known.text() == term) return {known.doc_freq(), known.total_term_freq()};

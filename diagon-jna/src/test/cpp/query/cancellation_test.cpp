@@ -1,5 +1,6 @@
 #include "base/cancellation.h"
 
+#include "aggregate/aggregator.h"
 #include "query/clauses/text.h"
 #include "query/compiler.h"
 #include "search/search_fixture.h"
@@ -59,6 +60,35 @@ TEST(CancellationTest, AScorerWithoutAMatchStops) {
     const CancellationScope scope(&is_cancelled);
     EXPECT_THROW(scorer->advance(0), Cancelled) << "query " << i;
   }
+}
+
+TEST(CancellationTest, ATableWithALongOrderOrManyMeasuresStops) {
+  SearchFixture fixture;
+  for (int i = 0; i < 2; ++i) fixture.index(std::to_string(i), R"({"number":)" + std::to_string(i) + "}");
+  fixture.shard().refresh();
+  const auto snapshot = fixture.shard().snapshot();
+  MemoryBudget memory;
+  const Deadline deadline;
+  uint64_t buckets = 0;
+  const AggregationContext context{{*snapshot, 0, nullptr, 0, &memory, &deadline}, &buckets, nullptr, nullptr};
+  v1::TableAggregation table;
+  table.mutable_program()->add_steps()->set_constant(1);
+  v1::Step& number = *table.mutable_program()->add_steps();
+  number.set_op(v1::Step::FIELD);
+  number.set_field("number");
+  for (uint32_t step : {0, 1}) table.add_keys()->set_step(step);
+  table.set_limit(1);
+  for (int i = 0; i < 1000; ++i) table.add_order(), table.add_measures();
+
+  const auto groups = make_groups(table, context);
+  const uint32_t docs[] = {0, 1};
+  groups->begin_segment(0);
+  groups->collect(docs, nullptr);
+  const int32_t is_cancelled = 1;
+  const CancellationScope scope(&is_cancelled);
+  v1::PartialAggregation result;
+  EXPECT_THROW(groups->result(0, result), Cancelled);
+  EXPECT_THROW(groups->collect(docs, nullptr), Cancelled);
 }
 
 TEST(CancellationTest, ALenientQueryFailsAtTheLimitOfCpuTime) {

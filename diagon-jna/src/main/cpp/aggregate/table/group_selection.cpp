@@ -4,6 +4,8 @@
 #include <numeric>
 #include <utility>
 
+#include "base/cancellation.h"
+
 namespace diagon {
 namespace {
 
@@ -12,10 +14,11 @@ struct GroupOrder {
   const v1::TableAggregation& spec;
   const GroupTable& table;
 
-  bool operator()(uint32_t one, uint32_t other) const noexcept {
+  bool operator()(uint32_t one, uint32_t other) const {
     for (const auto& order : spec.order()) {
       const auto a = table.value(one, order.key()), b = table.value(other, order.key());
       if (a != b) return (a < b) != (a && b ? order.descending() : order.nulls_last());
+      CancellationScope::spend(1);
     }
     return false;
   }

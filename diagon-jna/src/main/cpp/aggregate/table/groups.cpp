@@ -4,6 +4,7 @@
 #include <numeric>
 
 #include "base/also_avx2.h"
+#include "base/cancellation.h"
 
 namespace diagon {
 namespace {
@@ -152,6 +153,7 @@ std::span<const uint32_t> GroupsAggregator::select_up_to(uint32_t group, int key
   const size_t rows = docs.size();
   std::array<int8_t, kProgramRows> signs{};  // of the comparison of each row with the group
   for (int i = 0; i < keys; ++i) {
+    CancellationScope::spend(rows);
     const auto& order = spec_.order(i);
     const StepValues& own = key_values(order.key());
     const int64_t* values = keys_[order.key()].of(own.values.data(), rows, rows_[order.key()].values.data());

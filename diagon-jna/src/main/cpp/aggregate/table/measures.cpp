@@ -3,6 +3,8 @@
 #include <cstring>
 #include <numeric>
 
+#include "base/cancellation.h"
+
 namespace diagon {
 
 Measures::Measures(const v1::TableAggregation& spec, Program& program, uint32_t max_group,
@@ -56,6 +58,7 @@ void Measures::add(std::span<const uint32_t> docs, const uint32_t* groups) {
 }
 
 void Measures::add(Entry& entry, std::span<const uint32_t> docs, const uint32_t* groups) {
+  CancellationScope::spend(docs.size());
   if (entry.spec.function() == Spec::FIRST) {
     std::ranges::copy(docs, values_.begin());
     return entry.state->add(groups, values_.data(), docs.size());

@@ -122,6 +122,7 @@ std::optional<uint32_t> Program::only_field(uint32_t step) const noexcept {
 }
 
 std::span<const StepBounds> Program::bounds_where(uint32_t field, CodeBounds codes) {
+  CancellationScope::spend(size());
   const Column& of = *column(field);
   for (uint32_t i = 0; i < size(); ++i) {
     const auto [a, b, c] = steps_[i].operands;

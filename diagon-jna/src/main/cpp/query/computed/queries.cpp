@@ -1,4 +1,5 @@
 // The queries of SQL and PPL.
+#include "base/cancellation.h"
 #include "query/clauses/clauses.h"
 #include "query/computed/program.h"
 #include "query/scorers/doc_set.h"
@@ -68,6 +69,7 @@ WeightPtr compile_doc_list(Compiler& compiler, const v1::DocListQuery& list) {
   if (own == list.shards().end()) return match_none_weight();
   return filter_weight(compiler, [&snapshot, docs = own->docs()](size_t segment) -> std::unique_ptr<Scorer> {
     const uint32_t base = snapshot.base_of(segment), max_doc = snapshot.segment(segment).max_doc();
+    CancellationScope::spend(static_cast<uint64_t>(docs.size()));
     auto found = std::make_shared<DocSet>(max_doc);
     for (uint32_t doc : docs) {
       if (doc >= base && doc - base < max_doc) found->add(doc - base);
