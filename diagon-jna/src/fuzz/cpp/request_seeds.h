@@ -5,6 +5,7 @@
 #include <vector>
 
 #include "diagon/v1/search.pb.h"
+#include "diagon/v1/write.pb.h"
 
 namespace diagon::fuzz {
 
@@ -104,6 +105,34 @@ inline void add_compound_queries(std::vector<v1::Query>& queries) {
   sum.add_operands()->set_field("price");
 }
 
+// The kinds that RequestGenerator lacks.
+inline void add_rare_queries(std::vector<v1::Query>& queries) {
+  const v1::Query word = queries[1];
+  queries.emplace_back().mutable_slice()->set_max(3);
+  queries.emplace_back().mutable_script()->set_source("true");
+  queries.emplace_back().mutable_doc_range()->set_to(70);
+  auto& listed = *queries.emplace_back().mutable_doc_list()->add_shards();
+  for (uint32_t doc : {3, 17, 110}) listed.add_docs(doc);
+  auto add_geo = [&]() -> v1::GeoQuery& {
+    queries.emplace_back().mutable_geo()->set_field("place");
+    return *queries.back().mutable_geo();
+  };
+  add_geo().mutable_box()->set_top(60);
+  add_geo().mutable_circle()->set_radius_meters(7e6);
+  auto& ring = *add_geo().mutable_polygon()->mutable_outer();
+  for (auto [latitude, longitude] : {std::pair{1, 1}, {60, 1}, {60, 90}, {1, 1}}) {
+    auto& point = *ring.add_points();
+    point.set_latitude(latitude);
+    point.set_longitude(longitude);
+  }
+  v1::Query each;
+  for (const char* field : {"body", "t*"}) each.mutable_each_field()->add_fields()->set_field(field);
+  *each.mutable_each_field()->mutable_query() = word;
+  queries.push_back(each);
+  auto& text = *queries.emplace_back().mutable_query_string();
+  for (const v1::Query& clause : {each, word}) *text.add_clauses()->mutable_query() = clause;
+}
+
 inline std::vector<v1::Aggregation> aggregations() {
   std::vector<v1::Aggregation> all;
   auto add = [&all]() -> v1::Aggregation& {
@@ -151,12 +180,18 @@ inline std::vector<v1::Aggregation> aggregations() {
 }
 
 // A request of every kind. The first byte has the meaning that the fuzz target gives it.
-inline std::vector<std::string> request_seeds() {
+inline std::vector<v1::Query> seed_queries() {
   std::vector<v1::Query> queries;
   queries.emplace_back().mutable_match_all();
   add_text_queries(queries);
   add_term_queries(queries);
   add_compound_queries(queries);
+  add_rare_queries(queries);
+  return queries;
+}
+
+inline std::vector<std::string> request_seeds() {
+  const std::vector<v1::Query> queries = seed_queries();
   std::vector<std::string> seeds;
   v1::ShardSearchRequest base;
   base.set_size(10);

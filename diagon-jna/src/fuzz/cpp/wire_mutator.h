@@ -1,5 +1,6 @@
 #pragma once
 
+#include <cmath>
 #include <cstdint>
 #include <optional>
 #include <random>
@@ -44,21 +45,9 @@ class WireMutator {
  public:
   explicit WireMutator(unsigned seed) : random_(seed) {}
 
-  std::string mutate(std::string_view message, int depth = 0) {
-    auto fields = parse(message);
-    if (!fields || fields->empty() || random_() % 16 == 0) return mutate_bytes(message, kMore);
-    size_t at = random_() % fields->size();
-    Field& field = (*fields)[at];
-    switch (random_() % 8) {
-      case 0: fields->insert(fields->end(), random_() % 16 == 0 ? copies(field) : 1, Field(field)); break;
-      case 1: fields->erase(fields->begin() + static_cast<std::ptrdiff_t>(at)); break;
-      case 2: field.tag = (random_() % 40 + 1) << 3 | (field.tag & 7); break;
-      case 3: field.payload = (*fields)[random_() % fields->size()].payload; break;
-      default: change(field, depth);
-    }
-    std::string out;
-    for (const Field& each : *fields) append(each, out);
-    return out;
+  std::string mutate(std::string_view message) {
+    whole_ = message;
+    return mutate(message, 0);
   }
 
  private:
@@ -69,6 +58,8 @@ class WireMutator {
   struct Field {
     uint64_t tag;
     std::string payload;  // for kVarint, as it is encoded in the message
+
+    bool is_bytes() const { return (tag & 7) == kBytes; }
   };
 
   static std::optional<uint64_t> take_varint(std::string_view& bytes) {
@@ -130,14 +121,75 @@ class WireMutator {
   size_t copies(const Field& field) {
     return std::min(size_t{1} << random_() % 14, 100'000 / (field.payload.size() + 2));
   }
-  void change(Field& field, int depth) {
-    uint64_t type = field.tag & 7;
-    auto inner = type == kBytes && depth < kMostDepth ? parse(field.payload) : std::nullopt;
-    if (inner && !inner->empty() && random_() % 8 != 0) {
+  std::string mutate(std::string_view message, int depth) {
+    auto fields = parse(message);
+    if (!fields || random_() % 64 == 0) return mutate_bytes(message, kMore);
+    if (fields->empty()) return encode({new_field()});
+    Field& field = pick(*fields);
+    if (field.is_bytes() && depth < kMostDepth && random_() % 6 != 0 && parse(field.payload)) {
       field.payload = mutate(field.payload, depth + 1);
-    } else if (type == kVarint) {
+      return encode(*fields);
+    }
+    switch (random_() % 12) {
+      case 0: fields->insert(fields->end(), random_() % 16 == 0 ? copies(field) : 1, Field(field)); break;
+      case 1: fields->erase(fields->begin() + (&field - fields->data())); break;
+      case 2: field.tag = (random_() % 52 + 1) << 3 | (field.tag & 7); break;
+      case 3: field.payload.clear(); break;
+      case 4:
+      case 5: field.payload = any_payload(field); break;
+      case 6:
+      case 7:
+      case 8: fields->push_back(new_field()); break;
+      default: change(field);
+    }
+    return encode(*fields);
+  }
+  static std::string encode(const std::vector<Field>& fields) {
+    std::string out;
+    for (const Field& each : fields) append(each, out);
+    return out;
+  }
+  // Prefers long fields, because they contain many others.
+  Field& pick(std::vector<Field>& fields) {
+    Field &one = fields[random_() % fields.size()], &other = fields[random_() % fields.size()];
+    return one.payload.size() >= other.payload.size() ? one : other;
+  }
+  // The payload of a field with the same wire type, from any depth of the whole message.
+  std::string any_payload(const Field& like) {
+    std::string found = like.payload;
+    for (auto fields = parse(whole_); fields && !fields->empty();) {
+      const Field field = pick(*fields);
+      if ((field.tag & 7) == (like.tag & 7)) found = field.payload;
+      if (!field.is_bytes() || random_() % 4 == 0) break;
+      fields = parse(field.payload);
+    }
+    return found;
+  }
+  // A message omits each field that has its default, so only a new field can change it.
+  Field new_field() {
+    constexpr uint64_t kTypes[] = {kVarint, kVarint, kVarint, kVarint, kFixed32, kFixed64, kBytes};
+    Field field{(random_() % (random_() % 4 == 0 ? 52 : 8) + 1) << 3 | any(kTypes), ""};
+    if (!field.is_bytes()) change(field);
+    return field;
+  }
+  template <typename T, size_t N>
+  T any(const T (&values)[N]) {
+    return values[random_() % N];
+  }
+  template <typename T>
+  static std::string bytes_of(T value) {
+    return {reinterpret_cast<const char*>(&value), sizeof value};
+  }
+  void change(Field& field) {
+    constexpr uint64_t kWhole[] = {2'000'000'000, INT32_MAX, 1u << 31, UINT32_MAX, INT64_MAX, 1ull << 63, UINT64_MAX};
+    constexpr double kReal[] = {NAN, INFINITY, -INFINITY, 0, -1, 1e-45, 3e38, -3e38};
+    uint64_t type = field.tag & 7;
+    if (type == kVarint) {
+      const uint64_t choices[] = {random_() % 8, random_() % 64, random_() >> (random_() % 64), any(kWhole)};
       field.payload.clear();
-      append_varint(random_() % 4 == 0 ? random_() << (random_() % 64) : random_() % 8, field.payload);
+      append_varint(any(choices), field.payload);
+    } else if (type != kBytes && random_() % 4 != 0) {
+      field.payload = type == kFixed32 ? bytes_of(static_cast<float>(any(kReal))) : bytes_of(any(kReal));
     } else if (type == kBytes && random_() % 8 == 0) {
       field.payload = enlarge(field.payload, random_());
     } else {
@@ -150,6 +202,7 @@ class WireMutator {
   }
 
   std::mt19937_64 random_;
+  std::string_view whole_;
 };
 
 }  // namespace diagon::fuzz
