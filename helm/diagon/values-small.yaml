@@ -3,7 +3,7 @@ master:
   replicas: 1
   resources:
     requests: {cpu: 50m, memory: 384Mi}
-    limits: {memory: 512Mi}
+    limits: {memory: 768Mi}
   persistence:
     size: 1Gi
 coordinator:

@@ -41,7 +41,7 @@ defaultResources:
   # -- Default requests and limits of masters
   master:
     requests: {cpu: 100m, memory: 512Mi}
-    limits: {memory: 512Mi}
+    limits: {memory: 768Mi}
   # -- Default requests and limits of coordinators
   coordinator:
     requests: {cpu: 200m, memory: 1Gi}
