@@ -23,6 +23,12 @@ public interface IndexedDocuments {
         }
     };
 
+    /** For a query that runs for other users than its author. Their permissions must not serve the author. */
+    IndexedDocuments FORBIDDEN = document -> {
+        throw SearchException.invalid(
+                "with security, a stored query can not look up documents [" + document.index() + "]");
+    };
+
     /**
      * A document to read.
      *

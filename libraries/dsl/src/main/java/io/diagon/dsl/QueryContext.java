@@ -11,6 +11,7 @@ import io.diagon.settings.Setting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 
 /**
  * State that the parsers of one request share: the fields of the searched indices, the time, and the depth of the
@@ -23,13 +24,13 @@ public final class QueryContext {
     private final FieldCatalog fields;
     private final long nowMillis;
     private final boolean lenientQueryStrings;
-    private final IndexedDocuments documents;
     private final InnerHitsDefinitions innerHits = new InnerHitsDefinitions();
     private final List<String> aggregationTypes = new ArrayList<>();
     private final ClusterState state;
     private final VectorContext vectors;
 
     private final Map<String, String> settings;
+    private IndexedDocuments documents;
     private int depth;
     private long expandedBytes;
 
@@ -114,6 +115,17 @@ public final class QueryContext {
     /** Reads the documents that queries refer to. It throws ILLEGAL_ARGUMENT if the context allows no lookup. */
     public IndexedDocuments documents() {
         return documents;
+    }
+
+    /** Runs a parser whose lookups read from other documents. */
+    public <T> T withDocuments(IndexedDocuments others, Supplier<T> parser) {
+        IndexedDocuments own = documents;
+        documents = others;
+        try {
+            return parser.get();
+        } finally {
+            documents = own;
+        }
     }
 
     /** {@link VectorContext#NONE} if the query may not use a model. */

@@ -72,17 +72,32 @@ class IndirectRightsTest extends SecureClusterTest {
                 .isEqualTo(403);
         assertThat(shipper.status("PUT", "/shipped-later", backing.formatted("home-stream")))
                 .isEqualTo(403);
-        ADMIN.ok("PUT", "/_template/open", "{\"index_patterns\": [\"shipped-open\"], \"aliases\": {\"home\": {}}}");
-        assertThat(shipper.status("POST", "/shipped/_rollover/shipped-open", ""))
+        assertThat(shipper.status("POST", "/shipped/_rollover/shipped-2", "")).isEqualTo(403);
+        assertThat(shipper.status("PUT", "/home-4", "{\"history\": {\"provided_name\": \"shipped-5\"}}"))
                 .isEqualTo(403);
-        assertThat(shipper.status("POST", "/shipped/_rollover/%3Cshipped-%7Bnow%7D-1%3E", ""))
-                .isEqualTo(403);
-        shipper.ok("POST", "/shipped/_rollover/shipped-2", "");
+        shipper.ok("POST", "/shipped/_rollover", "");
         shipper.ok("PUT", "/home-3", backing.formatted("home-stream"));
         Client reader = user("forger", """
             {"index_permissions": [{"index_patterns": ["forged*"], "allowed_actions": ["*"]},
               {"index_patterns": ["audit"], "allowed_actions": ["indices:data/read/*", "*/update*", "*/create"]}]}""");
         assertThat(reader.status("PUT", "/forged", backing.formatted("audit"))).isEqualTo(403);
+    }
+
+    @Test
+    void thePipelinesOfAnIndexBorrowNoPermissions() {
+        ADMIN.ok("PUT", "/lent/_doc/1?refresh=true", "{\"pin\": 7}");
+        ADMIN.ok("PUT", "/borrower/_doc/1?refresh=true", "{\"pin\": 7}");
+        ADMIN.ok("PUT", "/_ingest/pipeline/lent", """
+            {"processors": [{"set": {"field": "_index", "value": "lent"}}]}""");
+        ADMIN.ok("PUT", "/_search/pipeline/lent", """
+            {"request_processors": [{"filter_query": {"query":
+              {"terms": {"pin": {"index": "lent", "id": "1", "path": "pin"}}}}}]}""");
+        ADMIN.ok("PUT", "/borrower/_settings", "{\"default_pipeline\": \"lent\"}");
+
+        assertThat(ADMIN.status("POST", "/borrower/_update_by_query", "")).isEqualTo(400);
+        ADMIN.ok("PUT", "/borrower/_settings", "{\"search.default_pipeline\": \"lent\"}");
+        assertThat(ADMIN.status("GET", "/borrower/_search", "")).isEqualTo(400);
+        ADMIN.ok("DELETE", "/borrower", "");
     }
 
     @Test

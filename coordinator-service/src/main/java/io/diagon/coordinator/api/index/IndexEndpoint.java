@@ -102,7 +102,7 @@ final class IndexEndpoint implements RestEndpoint {
         if (provided.startsWith("<")) {
             command = command.toBuilder().setProvidedName(provided).build();
         }
-        request.access().checkSeries(commands.state(), command.getProvidedName());
+        request.access().checkSeries(name, command.getProvidedName());
         if (command.getHistory().hasBacking()) {
             String stream = command.getHistory().getBacking().getDataStream();
             long generation = command.getHistory().getBacking().getGeneration();

@@ -2,7 +2,6 @@ package io.diagon.coordinator.api.lifecycle;
 
 import static io.diagon.error.SearchException.invalid;
 
-import com.google.common.collect.Sets;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.DataStreams;
 import io.diagon.cluster.IndexTemplates;
@@ -109,12 +108,10 @@ public final class Rollovers {
                     CreateIndexParser.parse(name, definition).setProvidedName(provided.equals(name) ? "" : provided));
             access.checkName(state, name);
             access.to(Action.CREATE_INDEX).checkName(state, name);
-            access.to(Action.CREATE_INDEX).checkSeries(state, newName);
+            access.checkSeries(name, newName);
             Set<String> ofTemplates =
                     IndexTemplates.forIndex(state, name, false).getAliasesMap().keySet();
-            Set<String> ifHidden =
-                    IndexTemplates.forIndex(state, name, true).getAliasesMap().keySet();
-            access.checkRollover(target, old.getName(), name, newName, Sets.union(ofTemplates, ifHidden));
+            access.checkRollover(target, old.getName(), name, newName.isEmpty());
             access.checkAliasesOfNew(name, command.getIndex().getAliasesMap().keySet());
             if (ofTemplates.contains(target)) {
                 throw invalid("Rollover alias [" + target

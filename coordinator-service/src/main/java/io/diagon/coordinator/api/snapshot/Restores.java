@@ -171,6 +171,11 @@ public final class Restores {
     private void authorize(IndexMetadata saved, IndexMetadata index, Access access) {
         access.checkRestore(
                 commands.state(), saved, index.hasBacking() ? index.getBacking().getDataStream() : index.getName());
+        String stream = index.getBacking().getDataStream();
+        if (index.hasBacking()
+                && !DataStreams.backingIndices(commands.state(), stream).isEmpty()) {
+            access.to(Action.INDEX).checkName(commands.state(), stream);
+        }
         index.getAliasesMap()
                 .keySet()
                 .forEach(alias -> access.checkAlias(

@@ -18,7 +18,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
-import java.util.stream.Stream;
 
 /**
  * Authorizes the parts of one request. It travels with the request, which changes threads. A method that is given a
@@ -218,15 +217,14 @@ public record Access(
 
     /**
      * Checks the alias that a rollover passes on. It must give the user no permission that the name of the new index
-     * does not. The next name of a series needs only the permissions that the old name had. A chosen name must not let
-     * the user read the documents that others write to the alias. With date math, it stands for any later name.
-     *
-     * @param chosen the name as the request has it; empty: the next name of the series
-     * @param ofTemplates the aliases that templates give to the new index
+     * does not. The next name of a series needs only the permissions that the old name had. A chosen name decides where
+     * the documents of others go, now and after later rollovers. So it is a change of the alias.
      */
-    public void checkRollover(String alias, String oldName, String newName, String chosen, Set<String> ofTemplates) {
+    public void checkRollover(String alias, String oldName, String newName, boolean isNextName) {
         Privileges privileges = user.privileges();
-        boolean isNextName = chosen.isEmpty();
+        if (!isNextName && !privileges.permits(Action.CHANGE_ALIASES, alias)) {
+            throw to(Action.CHANGE_ALIASES).denied(alias);
+        }
         for (Action each : Action.values()) {
             if (!privileges.isUnrestricted(each)
                     && privileges.permits(each, alias)
@@ -234,28 +232,26 @@ public record Access(
                     && (!isNextName || privileges.permits(each, oldName))) {
                 throw to(each).denied(newName);
             }
-            if (isNextName
-                    || !each.showsDocuments()
-                    || privileges.permits(each, alias)
-                    || privileges.permits(each, oldName)) {
-                continue;
-            }
-            if (chosen.equals(newName)
-                    ? Stream.concat(Stream.of(newName), ofTemplates.stream())
-                            .anyMatch(name -> privileges.permits(each, name.replace("{index}", newName)))
-                    : privileges.permits(each)) {
-                throw to(each).denied(alias);
-            }
         }
     }
 
     /**
-     * Checks a name with date math. A policy or an administrator may derive the next name from it at any time, so the
-     * user needs the permission for all its dates.
+     * Checks the name from which a policy or an administrator may derive the successors of a new index. They get its
+     * aliases at any time. So the user needs the permissions of the index for all its dates.
      */
-    public void checkSeries(ClusterState state, String providedName) {
+    public void checkSeries(String name, String providedName) {
         if (DateMathNames.NUMBERED.matcher(providedName).matches()) {
-            checkName(state, DateMathNames.toPattern(providedName));
+            requireAsOn(name, DateMathNames.toPattern(providedName));
+        }
+    }
+
+    /** Requires each permission on the second name that the user has on the first. */
+    private void requireAsOn(String first, String second) {
+        Privileges privileges = user.privileges();
+        for (Action each : Action.values()) {
+            if (privileges.permits(each, first) && !privileges.permits(each, second)) {
+                throw to(each).denied(second);
+            }
         }
     }
 
@@ -264,12 +260,9 @@ public record Access(
      * stream apply to it. So the user needs the same permissions on both names.
      */
     public void checkBacking(String name, String stream, long generation) {
-        boolean isNamedAfterStream = name.equals(DataStreams.indexName(stream, generation));
-        Privileges privileges = user.privileges();
-        for (Action each : Action.values()) {
-            if (!isNamedAfterStream && privileges.permits(each, name) != privileges.permits(each, stream)) {
-                throw to(each).denied(name);
-            }
+        if (!name.equals(DataStreams.indexName(stream, generation))) {
+            requireAsOn(name, stream);
+            requireAsOn(stream, name);
         }
     }
 

@@ -411,13 +411,7 @@ public final class BulkExecutor {
 
     /** Updates, copies and pipelines write the queries of other users. Their lookups would get the writer's roles. */
     private IndexedDocuments lookupsOf(Access access, RequestMemory memory) {
-        if (access.user().name().isEmpty()) {
-            return lookups.apply(access, memory);
-        }
-        return document -> {
-            throw SearchException.invalid(
-                    "with security, a stored query can not look up documents [" + document.index() + "]");
-        };
+        return access.user().name().isEmpty() ? lookups.apply(access, memory) : IndexedDocuments.FORBIDDEN;
     }
 
     /**

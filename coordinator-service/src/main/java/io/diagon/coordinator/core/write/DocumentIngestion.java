@@ -192,6 +192,9 @@ final class DocumentIngestion {
         fields.put(Metadata.INDEX, index);
         String last = names.last();
         if (!index.equals(item.index())) {
+            if (item.operation().hasIfSeqNo()) { // else the owner of an index could redirect an update by query
+                throw SearchException.invalid("a pipeline can't change the index of a write with a sequence number");
+            }
             checkTarget.accept(item, index); // the document gets the final pipeline of that index
             last = indices.of(index).last();
         }

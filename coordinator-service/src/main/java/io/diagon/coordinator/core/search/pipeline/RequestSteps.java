@@ -10,6 +10,7 @@ import io.diagon.dsl.query.QueryParser;
 import io.diagon.dsl.search.SearchBodyParser;
 import io.diagon.error.SearchException;
 import io.diagon.ingest.pipeline.ProcessorOptions;
+import io.diagon.memory.Sender;
 import io.diagon.protocol.query.BoolQuery;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.script.Script;
@@ -48,7 +49,11 @@ final class RequestSteps {
         @Override
         @SuppressWarnings("ReferenceEquality") // a search without a query scores 0, one with match_all 1
         public void accept(PipelineSearch search) {
-            BoolQuery.Builder both = BoolQuery.newBuilder().addFilter(QueryParser.parseNested(query, search.context()));
+            QueryContext context = search.context();
+            IndexedDocuments lookups =
+                    Sender.current().user().isEmpty() ? context.documents() : IndexedDocuments.FORBIDDEN;
+            BoolQuery.Builder both = BoolQuery.newBuilder()
+                    .addFilter(context.withDocuments(lookups, () -> QueryParser.parseNested(query, context)));
             Query own = search.body().getShard().getQuery();
             search.body()
                     .getShardBuilder()
