@@ -1,5 +1,6 @@
 package io.diagon.config;
 
+import jakarta.servlet.ServletException;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.nio.channels.SocketChannel;
@@ -9,6 +10,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import org.apache.catalina.connector.Request;
+import org.apache.catalina.connector.Response;
+import org.apache.catalina.valves.ValveBase;
 import org.apache.coyote.http11.Http11NioProtocol;
 import org.apache.tomcat.util.net.NioEndpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -26,7 +30,23 @@ import org.springframework.context.annotation.Bean;
 public class ProbePortConfiguration {
     @Bean
     WebServerFactoryCustomizer<TomcatServletWebServerFactory> probePort() {
-        return factory -> factory.setProtocol(Protocol.class.getName());
+        return factory -> {
+            factory.setProtocol(Protocol.class.getName());
+            factory.addEngineValves(new WithoutLanguage());
+        };
+    }
+
+    /** An error page looks for texts in the client's language, and the JDK keeps each name that it has tried. */
+    private static final class WithoutLanguage extends ValveBase {
+        WithoutLanguage() {
+            super(true);
+        }
+
+        @Override
+        public void invoke(Request request, Response response) throws IOException, ServletException {
+            request.getCoyoteRequest().getMimeHeaders().removeHeader("accept-language");
+            getNext().invoke(request, response);
+        }
     }
 
     /** Tomcat creates it by its name. */

@@ -173,6 +173,19 @@ class PlantedFaultsTest {
         cluster.http(node).get("/actuator/health/liveness");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"master-0", "data-node-0"})
+    void inTheLanguagesOfErrorPages(String node) throws IOException {
+        URI address = URI.create(cluster.http(node).base());
+        for (int i = 0; i < 100; i++) {
+            String request = "GET /%zz HTTP/1.0\r\nAccept-Language: zz-ZZ-v" + (10_000 + i) + "-variant".repeat(900);
+            try (Socket client = new Socket(address.getHost(), address.getPort())) {
+                client.getOutputStream().write((request + "\r\n\r\n").getBytes(StandardCharsets.UTF_8));
+                assertThat(client.getInputStream().readAllBytes()).asString().contains(" 400 ");
+            }
+        }
+    }
+
     /** The slow clients send one byte at each poll. This resets the read timeout of their connections. */
     @ParameterizedTest
     @ValueSource(strings = {"master-0", "data-node-0"})
