@@ -1,7 +1,6 @@
 package io.diagon.cluster;
 
 import com.google.common.collect.ImmutableSortedMap;
-import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
@@ -92,7 +91,7 @@ public record ClusterState(
                 message.getVersion(),
                 message.getMasterNodeId(),
                 keyed(message.getNodesList(), Node::getId),
-                IndexTable.of(Lists.transform(message.getIndicesList(), indices::sharing), message.getRoutingList()),
+                indices.replacedBy(message.getIndicesList(), message.getRoutingList()),
                 new TreeMap<>(message.getPersistentSettingsMap()),
                 new TreeMap<>(message.getTransientSettingsMap()),
                 StoredObjects.of(message, objects),

@@ -40,11 +40,32 @@ public record IndexTable(
             TreePSet.empty());
 
     static IndexTable of(Iterable<IndexMetadata> indices, Iterable<IndexRouting> routing) {
-        IndexTable table = EMPTY;
+        return EMPTY.replacedBy(indices, routing);
+    }
+
+    /** A table with only these indices. It shares the unchanged definitions and aliases with this one. */
+    IndexTable replacedBy(Iterable<IndexMetadata> indices, Iterable<IndexRouting> shards) {
+        IndexTable table = new IndexTable(
+                byName,
+                EMPTY.unlisted,
+                EMPTY.byUuid,
+                EMPTY.routing,
+                members,
+                EMPTY.copiesByNode,
+                EMPTY.recovering,
+                EMPTY.lackingReplicas);
         for (IndexMetadata index : indices) {
-            table = table.with(index);
+            table = table.with(sharing(index));
         }
-        for (IndexRouting one : routing) {
+        for (IndexMetadata named : table.byName.values()) {
+            IndexMetadata current = table.byUuid.get(named.getUuid());
+            if (current == null
+                    || table.unlisted.containsKey(named.getUuid())
+                    || !current.getName().equals(named.getName())) {
+                table = table.withName(named.getName(), null);
+            }
+        }
+        for (IndexRouting one : shards) {
             table = table.with(one);
         }
         return table;

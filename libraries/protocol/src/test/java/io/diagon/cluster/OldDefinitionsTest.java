@@ -3,10 +3,12 @@ package io.diagon.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.diagon.protocol.cluster.AliasMetadata;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.WatchStateResponse;
 import io.diagon.protocol.record.RecordBatch;
 import java.lang.ref.Reference;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class OldDefinitionsTest {
@@ -53,6 +55,20 @@ class OldDefinitionsTest {
 
         assertThat(old.held()).isEmpty();
         Reference.reachabilityFence(held);
+    }
+
+    @Test
+    void aWholeStateSharesTheAliasesOfTheOldOne() {
+        IndexMetadata kept = IndexMetadata.newBuilder()
+                .setName("kept")
+                .setUuid("1")
+                .putAliases("alias", AliasMetadata.getDefaultInstance())
+                .build();
+        IndexMetadata gone = kept.toBuilder().setName("gone").setUuid("2").build();
+        IndexTable both = IndexTable.of(List.of(kept, gone), List.of());
+
+        assertThat(both.replacedBy(List.of(kept, gone), List.of()).members()).isSameAs(both.members());
+        assertThat(both.replacedBy(List.of(kept), List.of())).isEqualTo(IndexTable.of(List.of(kept), List.of()));
     }
 
     @Test
