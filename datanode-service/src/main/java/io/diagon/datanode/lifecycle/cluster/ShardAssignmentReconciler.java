@@ -279,11 +279,16 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
                 losses.put(key, shard.recovery().losses());
             }
             unwanted.remove(shard);
-            inBackground(key, shard.owner(), executor, () -> {
-                shard.close(state.current().indexByUuid(key.indexUuid()).isPresent());
-                shard.filesReleased().join();
-                LOG.info("shard closed [{}][{}]", shard.id().getIndexName(), key.number());
-            });
+            try {
+                inBackground(key, shard.owner(), executor, () -> {
+                    shard.close(state.current().indexByUuid(key.indexUuid()).isPresent());
+                    shard.filesReleased().join();
+                    LOG.info("shard closed [{}][{}]", shard.id().getIndexName(), key.number());
+                });
+            } catch (SearchException queueIsFull) {
+                registry.put(shard); // else its engine would stay open for good
+                throw queueIsFull;
+            }
         }
     }
 
