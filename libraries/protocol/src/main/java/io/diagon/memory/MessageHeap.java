@@ -24,7 +24,7 @@ public final class MessageHeap {
     private static final int LARGE_BYTES = 8 << 10;
     /** The first byte of U+0100 in UTF-8. */
     private static final int FIRST_WIDE_LEAD = 0xC4;
-    /** From this size on, the buffers that decode and validate a wide text count too. They have four times its size. */
+    /** From this size on, the buffers that decode or encode a text count too. They have up to four times its size. */
     private static final int HUGE_TEXT_BYTES = 1 << 20;
 
     private MessageHeap() {}
@@ -92,9 +92,7 @@ public final class MessageHeap {
             isWide |= next >= FIRST_WIDE_LEAD;
             characters += (next & 0xC0) == 0x80 ? 0 : 1;
         }
-        if (!isWide) {
-            return 0;
-        }
-        return Math.max(0, Character.BYTES * characters - length) + (length < HUGE_TEXT_BYTES ? 0 : 4L * length);
+        return (isWide ? Math.max(0, Character.BYTES * characters - length) : 0)
+                + (length < HUGE_TEXT_BYTES ? 0 : 4L * length);
     }
 }

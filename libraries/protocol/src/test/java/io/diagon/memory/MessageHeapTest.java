@@ -24,6 +24,14 @@ class MessageHeapTest {
     }
 
     @Test
+    void aHugeTextCountsTheBufferThatEncodesIt() {
+        FieldMapping field =
+                FieldMapping.newBuilder().setName("x".repeat(1 << 20)).build();
+
+        assertThat(MessageHeap.of(field)).isGreaterThan(4 << 20);
+    }
+
+    @Test
     void aShortListCountsItsEmptyPlaces() {
         FieldMapping plain = FieldMapping.newBuilder().setName("a").build();
         FieldMapping withList = FieldMapping.newBuilder().addCopyTo("a").build();

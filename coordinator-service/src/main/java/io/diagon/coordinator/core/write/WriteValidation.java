@@ -11,6 +11,8 @@ import java.util.Optional;
 /** Validates operations, independently of their index. */
 public final class WriteValidation {
     private static final int MAX_ID_BYTES = 512;
+    /** The longest term. OpenSearch indexes the routing as one. */
+    private static final int MAX_ROUTING_LENGTH = 32_766;
 
     private WriteValidation() {}
 
@@ -30,6 +32,9 @@ public final class WriteValidation {
         if (idBytes > MAX_ID_BYTES) {
             problems.add("id [" + id + "] is too long, must be no longer than " + MAX_ID_BYTES + " bytes but was: "
                     + idBytes);
+        }
+        if (operation.getRouting().length() > MAX_ROUTING_LENGTH) {
+            problems.add("routing has more than [" + MAX_ROUTING_LENGTH + "] characters");
         }
         if (hasLoneSurrogate(id) || hasLoneSurrogate(operation.getRouting())) {
             problems.add("id or routing has half a surrogate pair");

@@ -21,6 +21,7 @@ import io.diagon.coordinator.core.search.fanout.PlannedShard.NodeGroup;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
+import io.diagon.memory.MessageHeap;
 import io.diagon.memory.RequestMemory;
 import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -304,9 +305,11 @@ public final class DocumentReader {
         }
 
         private ShardDocuments decode(PlannedShard shard, Node node, ShardResult result) throws IOException {
-            memory.add(result.getResponse().size(), "<documents>");
+            ByteString encoded = result.getResponse();
+            memory.add(
+                    encoded.size() + MessageHeap.objectsIfLarge(GetResponse.getDescriptor(), encoded), "<documents>");
             return new ShardDocuments(
-                    node, shard, GetResponse.parseFrom(result.getResponse()).getDocumentsList());
+                    node, shard, GetResponse.parseFrom(encoded).getDocumentsList());
         }
 
         /**
