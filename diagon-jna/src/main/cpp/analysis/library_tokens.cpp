@@ -2,6 +2,7 @@
 
 #include <algorithm>
 
+#include "base/cancellation.h"
 #include "base/text_library.h"
 #include "base/utf8.h"
 
@@ -32,6 +33,7 @@ class OffsetCursor {
   // An offset inside a character moves to its end, and one beyond the text to the end of the text.
   uint32_t byte_at(uint32_t units) {
     if (is_ascii_) return std::min(units, static_cast<uint32_t>(text_.size()));
+    CancellationScope::spend(std::max(units, units_) - std::min(units, units_));
     while (units_ > units) units_ -= units_of(--byte_);
     while (byte_ < text_.size() && (units_ < units || units_of(byte_) == 0)) units_ += units_of(byte_++);
     return byte_;

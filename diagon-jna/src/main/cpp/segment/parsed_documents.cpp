@@ -28,6 +28,8 @@ constexpr size_t kMaxDocumentMemory = size_t{256} << 20;
 constexpr size_t kBufferedTokenBytes = 24;  // here and in the buffer
 // The most that a value or a token needs in the buffer and while its segment is written. That is if its term is new.
 constexpr size_t kMaxIndexedBytes = 120;
+// The same for the first value of a field at a nested path.
+constexpr size_t kIndexedFieldBytes = 3 << 10;
 // Of one document. They need as much memory as tokens, and must not make a huge document fail.
 constexpr size_t kMaxStoredOffsets = 1 << 18;
 
@@ -434,7 +436,10 @@ bool ParsedDocuments::add(const Schema& schema, StoredDocument& document, const 
     if (builder_ == nullptr) builder_ = std::make_unique<Builder>(*this);
     if (!builder_->build(schema, document, options, missing)) return false;
     // Lack of memory fails the shard during indexing, and delays a refresh. So their memory is checked now.
-    AllocationGuard::admit((values_.size() - undo.values + tokens_.size() - undo.tokens) * kMaxIndexedBytes +
+    const size_t values = values_.size() - undo.values;
+    const size_t paths = 1 + std::min(nested_.size() - undo.nested, schema.nested().size());
+    AllocationGuard::admit((values + tokens_.size() - undo.tokens) * kMaxIndexedBytes +
+                           std::min(values, paths * schema.fields().size()) * kIndexedFieldBytes +
                            3 * (bytes_.size() - undo.bytes));
     builder_->add_document(schema, document);
     return true;

@@ -204,6 +204,25 @@ TEST_F(MemoryTest, ADocumentThatItsMappingMultipliesFailsAlone) {
   EXPECT_EQ(shard.write(batch).results(0).outcome(), v1::WriteResult::CREATED);
 }
 
+TEST_F(MemoryTest, ASmallDocumentWithManyFieldsNeedsRoomForTheirColumns) {
+  TemporaryDirectory directory;
+  v1::ShardConfig config;
+  std::string source = "{";
+  for (int i = 0; i < 4000; ++i) {
+    auto& field = *config.mutable_mapping()->add_properties();
+    field.set_name("f" + std::to_string(i));
+    field.set_type(v1::LONG);
+    source += '"' + field.name() + "\":1,";
+  }
+  source.back() = '}';
+  Shard shard(directory.path(), config);
+  v1::WriteBatch batch;
+  batch.add_operations()->set_id("a");
+  batch.mutable_operations(0)->set_source(source);
+  AllocationGuard::set_process_limit(1);
+  EXPECT_EQ(shard.write(batch).results(0).failure().code(), static_cast<int32_t>(ErrorCode::kCircuitBreaking));
+}
+
 TEST_F(MemoryTest, AnAcknowledgedDocumentThatDoesNotFitFailsItsBatch) {
   TemporaryDirectory directory;
   Shard shard(directory.path(), v1::ShardConfig());
