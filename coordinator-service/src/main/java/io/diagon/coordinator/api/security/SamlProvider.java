@@ -68,6 +68,12 @@ final class SamlProvider {
     private @Nullable Saml2Settings metadata;
     private long nextFetch = System.nanoTime();
 
+    // The library reuses the parsers of decrypted assertions. Each would keep all names that it has ever read.
+    static {
+        System.setProperty("jdk.xml.resetSymbolTable", "true");
+        System.setProperty("org.apache.xml.security.parser.pool-size", "1");
+    }
+
     /** Connects to nothing yet. Fails with status 400 if the settings are invalid. */
     SamlProvider(SamlSettings settings) {
         this.settings = settings;
