@@ -13,7 +13,7 @@ services:
   master:
     <<: *node
     image: diagon-master:1.0.0
-    mem_limit: 512m
+    mem_limit: 768m
     environment: {<<: *settings, DIAGON_NODE_HOST: master}
     volumes: ["master:/var/lib/diagon"]
   data-node:

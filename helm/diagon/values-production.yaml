@@ -9,7 +9,7 @@ master:
   antiAffinity: hard
   resources:
     requests: {cpu: 500m, memory: 1Gi}
-    limits: {memory: 1Gi}
+    limits: {memory: 1536Mi}
   persistence:
     size: 10Gi
 coordinator:

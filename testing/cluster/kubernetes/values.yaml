@@ -5,8 +5,6 @@ defaults:
   antiAffinity: none
 master:
   replicas: 3
-  resources:
-    limits: {memory: 384Mi}
   persistence: {size: 1Gi}
 coordinator:
   replicas: 2
