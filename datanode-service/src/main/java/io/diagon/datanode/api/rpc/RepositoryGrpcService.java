@@ -136,10 +136,8 @@ public final class RepositoryGrpcService extends RepositoryServiceGrpc.Repositor
     @Override
     public void readMetadata(ReadMetadataRequest request, StreamObserver<SnapshotMetadata> observer) {
         Calls.answerLater(observer, breaker, request, request.getUser(), memory -> {
-            SnapshotMetadata metadata =
-                    repositories.get(request.getRepository()).metadata(request.getSnapshotUuid());
-            memory.add(MessageHeap.of(metadata), "<snapshot_metadata>");
-            return CompletableFuture.completedFuture(metadata);
+            BlobRepository repository = repositories.get(request.getRepository());
+            return CompletableFuture.completedFuture(repository.metadata(request.getSnapshotUuid(), memory::add));
         });
     }
 

@@ -2,18 +2,20 @@ package io.diagon.datanode.storage.repository;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
+import com.google.protobuf.UnsafeByteOperations;
 import io.diagon.cluster.ClusterState;
 import io.diagon.datanode.base.format.FileFormat;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.files.DurableFiles;
+import io.diagon.memory.HeapGuard;
+import io.diagon.memory.MemoryAccount;
+import io.diagon.memory.MessageHeap;
 import io.diagon.protocol.repository.SnapshotMetadata;
 import io.diagon.protocol.snapshot.Repository;
 import io.diagon.protocol.snapshot.Snapshot;
 import io.diagon.settings.RepositorySettings;
 import io.diagon.storage.BlobStore;
-import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -243,7 +245,7 @@ public final class BlobRepository {
 
     /** Reads the whole snapshot on every call. Fails with REPOSITORY if it can not. */
     public Snapshot snapshot(String uuid) {
-        return read(SNAPSHOTS + "/" + uuid, Snapshot.parser());
+        return read(SNAPSHOTS + "/" + uuid, Snapshot::parseFrom);
     }
 
     /** Runs a read for a request. It holds heap before it knows how much, so only a few run at a time. */
@@ -256,9 +258,20 @@ public final class BlobRepository {
         }
     }
 
-    /** Reads the metadata of the snapshot with this uuid on every call. They may be large, so callers take turns. */
-    public synchronized SnapshotMetadata metadata(String uuid) {
-        return read(METADATA + "/" + uuid, SnapshotMetadata.parser());
+    /** For the node's own work, which waits for room in the heap. */
+    public SnapshotMetadata metadata(String uuid) {
+        return metadata(uuid, (bytes, _) -> HeapGuard.awaitRoom(bytes));
+    }
+
+    /**
+     * Reads the metadata of the snapshot with this uuid on every call. Parsed, they may take twenty times their bytes.
+     * So callers take turns, and pay first.
+     */
+    public synchronized SnapshotMetadata metadata(String uuid, MemoryAccount memory) {
+        return read(METADATA + "/" + uuid, encoded -> {
+            memory.add(MessageHeap.of(SnapshotMetadata.getDescriptor(), encoded), "<snapshot_metadata>");
+            return SnapshotMetadata.parseFrom(encoded);
+        });
     }
 
     /** Makes a snapshot exist, whose shards are in the repository. */
@@ -287,7 +300,7 @@ public final class BlobRepository {
 
     /** Reads the test blob of the token, and fails if this node cannot read it. */
     public void verify(String token) {
-        read(TESTS + "/" + token, Snapshot.parser());
+        read(TESTS + "/" + token, Snapshot::parseFrom);
     }
 
     /** Deletes the test blob of the token. */
@@ -329,7 +342,13 @@ public final class BlobRepository {
                 .array();
     }
 
-    static <T> T decode(String name, byte[] content, Parser<T> parser) throws IOException {
+    /** Parses a message without its envelope. */
+    @FunctionalInterface
+    interface Decoder<T> {
+        T parse(ByteString encoded) throws IOException;
+    }
+
+    static <T> T decode(String name, byte[] content, Decoder<T> decoder) throws IOException {
         int length = content.length - Integer.BYTES;
         if (length < 1
                 || ByteBuffer.wrap(content).getInt(length)
@@ -337,17 +356,18 @@ public final class BlobRepository {
             throw new IOException("checksum does not match");
         }
         FileFormat.REPOSITORY.requireKnown(Byte.toUnsignedInt(content[0]) >> 1, name);
-        InputStream message = new ByteArrayInputStream(content, 1, length - 1);
-        return (content[0] & 1) == 1
-                ? parser.parseFrom(readMetadata(new GZIPInputStream(message)))
-                : parser.parseFrom(message);
+        ByteString message = UnsafeByteOperations.unsafeWrap(content, 1, length - 1);
+        return decoder.parse(
+                (content[0] & 1) == 1
+                        ? UnsafeByteOperations.unsafeWrap(readMetadata(new GZIPInputStream(message.newInput())))
+                        : message);
     }
 
-    <T> T read(String name, Parser<T> parser) {
+    <T> T read(String name, Decoder<T> decoder) {
         for (int attempt = 1; ; attempt++) {
             ReadableByteChannel opened = call(name, store -> store.read(name, 0, Long.MAX_VALUE));
             try (InputStream blob = Channels.newInputStream(opened)) {
-                return decode(name, readMetadata(blob), parser);
+                return decode(name, readMetadata(blob), decoder);
             } catch (IOException e) {
                 if (attempt == READ_ATTEMPTS) { // a broken connection looks like a damaged blob
                     throw failure(name, e);

@@ -73,7 +73,7 @@ final class GarbageRecords {
     private static Map<Long, Long> read(BlobRepository repository, String name) {
         Map<Long, Long> since = new HashMap<>();
         try {
-            GarbageRecord record = repository.read(name, GarbageRecord.parser());
+            GarbageRecord record = repository.read(name, GarbageRecord::parseFrom);
             for (int i = 0; i < record.getNameHashesCount(); i++) {
                 since.put(record.getNameHashes(i), record.getSinceMillis(i));
             }

@@ -171,7 +171,7 @@ public final class ShardFiles {
         if (length < 0 || ByteBuffer.wrap(bytes).getInt(length) != length) {
             throw new IOException("length of the manifest does not match");
         }
-        return located(name, BlobRepository.decode(name, Arrays.copyOf(bytes, length), ShardManifest.parser()))
+        return located(name, BlobRepository.decode(name, Arrays.copyOf(bytes, length), ShardManifest::parseFrom))
                 .withoutDefinition(0);
     }
 
@@ -189,7 +189,7 @@ public final class ShardFiles {
             }
             String name = Manifest.name(blob.name(), end - length, length);
             byte[] bytes = read(blob.name(), end - length, length).toByteArray();
-            return Optional.of(located(name, BlobRepository.decode(name, bytes, ShardManifest.parser())));
+            return Optional.of(located(name, BlobRepository.decode(name, bytes, ShardManifest::parseFrom)));
         } catch (IOException damaged) {
             return Optional.empty();
         } catch (SearchException failure) {

@@ -5,13 +5,17 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.datanode.base.settings.DataNodeSettings;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.ClusterStateMessage;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.repository.SnapshotMetadata;
 import io.diagon.protocol.snapshot.Repository;
 import io.diagon.protocol.snapshot.Snapshot;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -62,6 +66,21 @@ class RepositoriesTest {
             assertThat(new BlobUsage(repository, 100_000, null).findUnused()).hasSize(20);
             assertThatThrownBy(() -> new BlobUsage(repository, 1000, null).findUnused())
                     .hasMessageContaining("too many blobs");
+        }
+    }
+
+    @Test
+    void metadataCostTheHeapOfTheirObjects(@TempDir Path directory) {
+        SnapshotMetadata metadata = SnapshotMetadata.newBuilder()
+                .addAllIndices(Collections.nCopies(1000, IndexMetadata.getDefaultInstance()))
+                .build();
+        try (Repositories repositories = open(directory)) {
+            BlobRepository repository = repositories.get(REGISTERED);
+            repository.write("metadata/u", metadata);
+
+            assertThat(repository.metadata("u")).isEqualTo(metadata);
+            assertThatThrownBy(() -> repository.metadata("u", MemoryAccount.upTo(10L * metadata.getSerializedSize())))
+                    .hasMessageContaining("Data too large");
         }
     }
 
