@@ -27,7 +27,7 @@ void close_in_library(uint64_t handle) noexcept {
 
 AnalyzerRegistry::AnalyzerRegistry(v1::AnalysisSettings settings, std::string index_name)
     : settings_(std::move(settings)), index_name_(std::move(index_name)) {
-  held_.set(settings_.ByteSizeLong());
+  held_.set(parsed_bytes(settings_));
   // The library validates the settings when it opens them, so invalid settings fail here and not at their first use.
   if (!NativeChain::supports_all(settings_)) library_handle();
 }

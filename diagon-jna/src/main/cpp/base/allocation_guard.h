@@ -73,4 +73,12 @@ class AllocationGuard {
 // The sum of all sizes that this thread has passed to operator new.
 uint64_t thread_allocated_bytes() noexcept;
 
+// The memory of a parsed message, measured on a copy. With many short texts, it is twenty times the encoded size.
+template <class Message>
+uint64_t parsed_bytes(const Message& message) {
+  const uint64_t before = thread_allocated_bytes();
+  const Message copy = message;
+  return thread_allocated_bytes() - before;
+}
+
 }  // namespace diagon

@@ -107,7 +107,8 @@ Schema::Schema(v1::IndexMapping mapping, std::shared_ptr<const AnalyzerRegistry>
   field_count_ += objects_.size() - 1;
   find_members();
   find_stored_paths();
-  held_.set(thread_allocated_bytes() - before + mapping_.ByteSizeLong());
+  const uint64_t compiled_bytes = thread_allocated_bytes() - before;
+  held_.set(compiled_bytes + parsed_bytes(mapping_));
 } catch (const std::bad_alloc&) {
   throw Error(ErrorCode::kCircuitBreaking, kMemoryExhausted);
 }

@@ -466,6 +466,23 @@ TEST_F(MemoryTest, SegmentsWithManyFieldsCountMostOfTheirMemory) {
   MemoryOwner::current = nullptr;
 }
 
+TEST_F(MemoryTest, AnalysisCountsWithItsParsedSize) {
+  constexpr size_t kWords = 10'000;
+  v1::AnalysisSettings settings;
+  auto& filter = *settings.add_token_filters();
+  filter.set_name("unused");
+  filter.set_type("stop");
+  auto& words = (*filter.mutable_parameters())["stopwords"];
+  words.set_is_array(true);
+  for (size_t i = 0; i < kWords; ++i) words.add_values("a");
+  MemoryOwner::current = &MemoryOwner::of(1, "analysis");
+
+  const AnalyzerRegistry analyzers(settings);
+
+  EXPECT_GT(native_memory::total(), kWords * sizeof(std::string));
+  MemoryOwner::current = nullptr;
+}
+
 TEST_F(MemoryTest, APreparedBatchHoldsOnlyWhatItCounts) {
   TemporaryDirectory directory;
   v1::ShardConfig config;

@@ -175,14 +175,15 @@ public final class TextLibrary {
 
     /**
      * The readers of a shard keep the analyzers of their start, and the master counts only the current ones. So an
-     * index gets no further ones while the replaced analyzers of its owner take much heap.
+     * index gets no further ones while the replaced analyzers of its owner take much heap. Only one node checks a
+     * change first. On the others, an accepted one gets more room, and beyond that its copy waits for the readers.
      */
     private void requireRoom(String index) {
         String owner = worker.ownerOf(index);
         Map<String, List<Shared>> byIndex = byHandle.values().stream()
                 .sorted(Comparator.comparingLong(shared -> shared.handle))
                 .collect(Collectors.groupingBy(shared -> shared.definition.getIndexName()));
-        if (TextCaller.isEssential() || owner.isEmpty() || !byIndex.containsKey(index)) {
+        if (owner.isEmpty() || !byIndex.containsKey(index)) {
             return;
         }
         long replacedBytes = byIndex.entrySet().stream()
@@ -190,7 +191,7 @@ public final class TextLibrary {
                 .flatMap(each -> each.getValue().reversed().stream().skip(1))
                 .mapToLong(shared -> shared.heapBytes)
                 .sum();
-        if (replacedBytes > MAX_REPLACED_BYTES) {
+        if (replacedBytes > (TextCaller.isEssential() ? 2 : 1) * MAX_REPLACED_BYTES) {
             throw new SearchException(
                     ErrorCode.CIRCUIT_BREAKING,
                     "searches keep too many old analyzers of the index's owner [" + index + "]");

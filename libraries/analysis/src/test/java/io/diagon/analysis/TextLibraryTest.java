@@ -352,6 +352,11 @@ class TextLibraryTest {
         assertThat(Stream.generate(() -> "greedy").limit(20).takeWhile(opens).count())
                 .isBetween(2L, 10L);
         assertThat(List.of("other", "other")).allMatch(opens);
+        assertThat(TextCaller.essential(() -> Stream.generate(() -> "greedy")
+                        .limit(20)
+                        .takeWhile(opens)
+                        .count()))
+                .isBetween(1L, 10L);
     }
 
     private static TextRequest.Text text(String text) {
