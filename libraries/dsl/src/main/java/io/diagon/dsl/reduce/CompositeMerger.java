@@ -30,13 +30,14 @@ final class CompositeMerger {
             for (ByteString bucket : partial.split(TermsPartial.BUCKETS_FIELD_NUMBER, shard)) {
                 reader.read(bucket);
                 byKey.computeIfAbsent(reader.key, Bucket::new).add(reader.docCount, reader.subAggregations);
+                reducer.holdBuckets(byKey.size() * (1 + request.getSourcesCount()));
             }
-            reducer.holdBuckets(byKey.size() * (1 + request.getSourcesCount()));
             mergeFormats(shard, merged);
         }
         List<Bucket> page = Ordering.from(Comparator.comparing((Bucket bucket) -> bucket.sortKey, order(request)))
                 .leastOf(byKey.values(), request.getSize());
         reducer.addBuckets(page.size());
+        reducer.addResults((long) page.size() * request.getSourcesCount());
         for (Bucket bucket : page) {
             bucket.mergeSubAggregations(aggregation, reducer);
             merged.addBuckets(

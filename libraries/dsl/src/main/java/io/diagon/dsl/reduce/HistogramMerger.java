@@ -124,8 +124,8 @@ final class HistogramMerger {
                 double key =
                         dates ? shard.buckets().getLongKeys(i) : shard.buckets().getKeys(i);
                 byKey.computeIfAbsent(key, Bucket::new).add(aggregation, shard, i);
+                reducer.holdBuckets(byKey.size());
             }
-            reducer.holdBuckets(byKey.size());
         }
         List<Bucket> buckets = new ArrayList<>(byKey.values());
         buckets.sort(Bucket::compareKey);

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -23,6 +24,8 @@ public final class PartialReduce {
     private static final int HEAP_FACTOR = 4;
     /** The columns of SQL stay bytes, which are copied once. */
     private static final int TABLE_FACTOR = 2;
+    /** The characters of {@code string_stats} become entries of three maps. */
+    private static final int STRING_STATS_FACTOR = 24;
     /** Results merge on their own once they have this size together, and are at least {@link #MIN_BATCH}. */
     private static final int BATCH_BYTES = 4 << 20;
 
@@ -35,7 +38,7 @@ public final class PartialReduce {
 
     private final List<Aggregation> aggregations;
     private final MemoryAccount memory;
-    private final boolean hasTable;
+    private final int heapFactor;
     private final boolean paysEarly;
     private final List<Result> results = new ArrayList<>();
     private long heldBytes;
@@ -50,7 +53,9 @@ public final class PartialReduce {
     public PartialReduce(List<Aggregation> aggregations, MemoryAccount memory) {
         this.aggregations = aggregations;
         this.memory = memory.inSteps();
-        this.hasTable = !aggregations.isEmpty() && aggregations.getFirst().hasTable();
+        this.heapFactor = any(aggregations, Aggregation::hasTable)
+                ? TABLE_FACTOR
+                : any(aggregations, Aggregation::hasStringStats) ? STRING_STATS_FACTOR : HEAP_FACTOR;
         this.paysEarly = paysEarly(aggregations);
     }
 
@@ -63,8 +68,16 @@ public final class PartialReduce {
 
     /** Its reduce script sees the state of each shard, in the order of the shards. */
     public static boolean hasScriptedMetric(List<Aggregation> aggregations) {
-        return aggregations.stream()
-                .anyMatch(each -> each.hasScriptedMetric() || hasScriptedMetric(each.getSubAggregationsList()));
+        return any(aggregations, Aggregation::hasScriptedMetric);
+    }
+
+    private static boolean any(List<Aggregation> aggregations, Predicate<Aggregation> test) {
+        for (Aggregation each : aggregations) {
+            if (test.test(each) || any(each.getSubAggregationsList(), test)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
@@ -80,7 +93,7 @@ public final class PartialReduce {
         results.add(new Result(ordinal, partials));
         for (ByteString partial : partials) {
             heldBytes += partial.size();
-            reserve((hasTable ? TABLE_FACTOR : HEAP_FACTOR) * (long) partial.size(), "<reduce_aggs>");
+            reserve(heapFactor * (long) partial.size(), "<reduce_aggs>");
         }
     }
 

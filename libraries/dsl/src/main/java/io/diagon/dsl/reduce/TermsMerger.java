@@ -62,7 +62,7 @@ final class TermsMerger {
             merged.addAllFrequentHashes(frequent);
         }
         reducer.addBuckets(buckets.size());
-        reducer.addResults(buckets.size());
+        reducer.addResults(buckets.size() * (1L + terms.getKeySourcesCount()));
         for (Bucket bucket : buckets) {
             if (bucket.subAggregations.isEmpty()) {
                 bucket.mergeSubAggregations(aggregation, reducer);
@@ -81,7 +81,7 @@ final class TermsMerger {
             reader.read(bucket);
             byKey.computeIfAbsent(hasDecimals ? reader.key.asDecimal() : reader.key, Bucket::new)
                     .add(reader, error);
-            reducer.holdBuckets(byKey.size());
+            reducer.holdBuckets(byKey.size() * (1 + terms.getKeySourcesCount()));
         }
         merged.setSumOtherDocCount(merged.getSumOtherDocCount() + shard.getSumOtherDocCount())
                 .setDocCount(merged.getDocCount() + shard.getDocCount())

@@ -14,8 +14,10 @@ import io.diagon.protocol.aggregation.AutoHistogramAggregation;
 import io.diagon.protocol.aggregation.BucketOrder;
 import io.diagon.protocol.aggregation.CalendarUnit;
 import io.diagon.protocol.aggregation.CardinalityPartial;
+import io.diagon.protocol.aggregation.CompositeValue;
 import io.diagon.protocol.aggregation.HistogramAggregation;
 import io.diagon.protocol.aggregation.HistogramPartial;
+import io.diagon.protocol.aggregation.KeySource;
 import io.diagon.protocol.aggregation.PartialAggregation;
 import io.diagon.protocol.aggregation.PercentilesAggregation;
 import io.diagon.protocol.aggregation.PercentilesPartial;
@@ -66,6 +68,31 @@ class AggregationReducerTest {
             assertThat(merged.getSumOfSquares())
                     .isCloseTo(one.getSumOfSquares(), within(one.getSumOfSquares() * 1e-12));
         }
+    }
+
+    @Test
+    void theValuesOfCompositeKeysCostHeap() {
+        int sources = 100;
+        Aggregation.Builder multiTerms = Aggregation.newBuilder();
+        multiTerms
+                .getTermsBuilder()
+                .setSize(1)
+                .addAllKeySources(Collections.nCopies(sources, KeySource.getDefaultInstance()))
+                .addOrderBuilder();
+        PartialAggregation.Builder shard = PartialAggregation.newBuilder();
+        for (int key = 0; key < 100; key++) {
+            shard.getTermsBuilder()
+                    .addBucketsBuilder()
+                    .setDocCount(1)
+                    .addAllCompositeKey(Collections.nCopies(
+                            sources,
+                            CompositeValue.newBuilder().setLongValue(key).build()));
+        }
+        PartialReduce reduce = new PartialReduce(List.of(multiTerms.build()), MemoryAccount.upTo(1 << 20));
+        reduce.add(0, List.of(shard.build().toByteString()));
+        reduce.add(1, List.of(shard.build().toByteString()));
+
+        assertThatThrownBy(reduce::merge).hasMessageContaining("Data too large");
     }
 
     @Test
