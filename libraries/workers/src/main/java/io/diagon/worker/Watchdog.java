@@ -68,6 +68,8 @@ final class Watchdog {
     /** The largest allocator at the last reading. With a full heap, there is no room to find it. */
     private volatile @Nullable WorkerTask suspect;
 
+    private volatile @Nullable Thread idleThread;
+
     Watchdog(StatusFile status) {
         this.status = status;
         status.blame(0, 0, CancelReason.MEMORY); // loads the classes while there is room
@@ -79,6 +81,7 @@ final class Watchdog {
 
     void add(WorkerTask task) {
         tasks.put(task.header().getId(), task);
+        LockSupport.unpark(idleThread);
     }
 
     void remove(WorkerTask task) {
@@ -111,7 +114,7 @@ final class Watchdog {
     void run() {
         while (true) {
             status.beat();
-            LockSupport.parkNanos(tasks.isEmpty() ? IDLE_INTERVAL_NANOS : INTERVAL_NANOS);
+            awaitReading();
             turns.update(tasks.values().stream()
                     .filter(task -> (task.measure() > 0 && task.isRunnable()) || task.isPaused())
                     .toList());
@@ -120,6 +123,16 @@ final class Watchdog {
             checkHeap();
             returnHeapIfIdle();
         }
+    }
+
+    /** A new task ends the long pause, because it may fill the heap sooner. Nobody would be blamed then. */
+    private void awaitReading() {
+        idleThread = Thread.currentThread();
+        if (tasks.isEmpty()) {
+            LockSupport.parkNanos(IDLE_INTERVAL_NANOS);
+        }
+        idleThread = null;
+        LockSupport.parkNanos(INTERVAL_NANOS);
     }
 
     /** The heap shrinks only in a full collection. Without one, an idle worker leaves the quarantine no memory. */
