@@ -14,6 +14,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -78,6 +79,11 @@ public final class WorkerProcess {
     /** The process id. */
     public long pid() {
         return process.pid();
+    }
+
+    /** The ids of the processes that the worker has started. */
+    Stream<Long> descendants() {
+        return process.descendants().map(ProcessHandle::pid);
     }
 
     /** Completes when the process has ended. */

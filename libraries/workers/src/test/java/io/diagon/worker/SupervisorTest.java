@@ -13,6 +13,7 @@ import io.diagon.memory.MemoryProbe;
 import io.diagon.testing.Poll;
 import io.diagon.testing.Repository;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SupervisorTest {
     private static final Duration LONG = Duration.ofMinutes(1);
@@ -47,6 +49,15 @@ class SupervisorTest {
             });
         }
 
+        /** It keeps a line of 1 GB until its input ends. */
+        private static Process startLargeProcess() {
+            try {
+                return new ProcessBuilder("sh", "-c", "(head -c 1G /dev/zero; cat) | tail").start();
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
+            }
+        }
+
         private static void run(String work, WorkerTask task) {
             while (!work.equals("pid")) {
                 switch (work) {
@@ -54,6 +65,10 @@ class SupervisorTest {
                     case "leak" -> KEPT.add(new byte[1000]);
                     case "native" -> {
                         Arena.global().allocate(1 << 30);
+                        run("wait", task);
+                    }
+                    case "child" -> {
+                        KEPT.add(startLargeProcess());
                         run("wait", task);
                     }
                     case "recursion" -> run(work, task);
@@ -158,8 +173,9 @@ class SupervisorTest {
         assertThatThrownBy(results.getLast()::join).hasMessageContaining("the worker has ended");
     }
 
-    @Test
-    void memoryOutsideTheHeapEndsTheWorkerBeforeTheContainer() {
+    @ParameterizedTest
+    @ValueSource(strings = {"native", "child"})
+    void memoryOutsideTheHeapEndsTheWorkerBeforeTheContainer(String work) {
         long pid = pidOf("sender");
         assertThat(Repository.read(Path.of("/proc/" + pid + "/stat")).split(" ")[18])
                 .as("nice")
@@ -169,7 +185,7 @@ class SupervisorTest {
         WorkerCall call = callOf("sender", LONG);
         call.forbidRepeat();
 
-        assertThatThrownBy(() -> run(call, () -> "native", () -> {})).hasMessageContaining("the worker has ended");
+        assertThatThrownBy(() -> run(call, () -> work, () -> {})).hasMessageContaining("the worker has ended");
         assertThat(pidOf("other")).isNotEqualTo(pid);
     }
 
