@@ -32,6 +32,20 @@ class SearchOptionsTest extends SharedClusterTest {
     }
 
     @Test
+    void aScrollEndsWhenItsIndexOpensWithNewAnalyzers() throws Exception {
+        send("PUT", "/analyzed", "{\"settings\": {\"analysis.analyzer.default.type\": \"simple\"}}");
+        index("analyzed", List.of("{}", "{}"));
+        String scroll = json("GET", "/analyzed/_search?scroll=10m&size=1", "")
+                .get("_scroll_id")
+                .asString();
+
+        send("POST", "/analyzed/_close", "");
+        send("POST", "/analyzed/_open", "");
+
+        assertRejected("/_search/scroll/" + scroll, "", "search_context_missing_exception");
+    }
+
+    @Test
     void totalAsIntegerRequiresAnExactTotal() throws Exception {
         String search = "/open/_search?rest_total_hits_as_int=true";
         assertThat(send("GET", search, "")).contains("\"total\":1,");

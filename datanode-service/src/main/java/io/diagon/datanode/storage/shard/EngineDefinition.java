@@ -7,6 +7,7 @@ import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.AnalysisSettings;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,7 +27,7 @@ final class EngineDefinition {
     private final Semaphore applying = new Semaphore(1);
 
     private volatile IndexMetadata wanted;
-    private volatile Runnable beforeChange = () -> {};
+    private volatile Consumer<Boolean> beforeChange = _ -> {};
     private volatile boolean isFailing;
     private AnalysisSettings appliedAnalysis;
     /** The mapping for the engine is not kept: its parsed settings can be much larger than those of the state. */
@@ -40,7 +41,7 @@ final class EngineDefinition {
         this.applied = index;
     }
 
-    void beforeChange(Runnable listener) {
+    void beforeChange(Consumer<Boolean> listener) {
         beforeChange = listener;
     }
 
@@ -73,10 +74,11 @@ final class EngineDefinition {
 
     private void applyInBackground(@Nullable OpenedShard open) {
         try {
+            IndexMetadata next = wanted;
             try {
-                beforeChange.run();
+                beforeChange.accept(!next.getAnalysis().equals(appliedAnalysis));
             } finally {
-                applyAndRelease(open, wanted);
+                applyAndRelease(open, next);
             }
             isFailing = false;
         } catch (SearchException failure) {

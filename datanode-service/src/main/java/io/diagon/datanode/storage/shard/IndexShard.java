@@ -21,6 +21,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -356,8 +357,8 @@ public final class IndexShard {
         lifecycle.onClose(listener);
     }
 
-    /** Sets the listener that runs in a pool before the engine gets a new mapping or new analyzers. */
-    public void beforeRedefinition(Runnable listener) {
+    /** Sets the listener that runs in a pool before the engine gets a new mapping. It learns if the analyzers change. */
+    public void beforeRedefinition(Consumer<Boolean> listener) {
         definition.beforeChange(listener);
     }
 
