@@ -357,7 +357,10 @@ public final class IndexShard {
         lifecycle.onClose(listener);
     }
 
-    /** Sets the listener that runs in a pool before the engine gets a new mapping. It learns if the analyzers change. */
+    /**
+     * Sets the listener that runs in a pool before the engine gets a new mapping. Its argument tells whether the
+     * analyzers change.
+     */
     public void beforeRedefinition(Consumer<Boolean> listener) {
         definition.beforeChange(listener);
     }
