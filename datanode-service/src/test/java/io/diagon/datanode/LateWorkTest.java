@@ -6,8 +6,10 @@ import io.diagon.datanode.storage.shard.EngineProvider;
 import io.diagon.engine.ShardEngine;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.node.NodeBulkRequest;
 import io.diagon.protocol.node.ShardBulk;
+import io.diagon.protocol.node.ShardBulkResult;
 import io.diagon.protocol.node.ShardWriteServiceGrpc;
 import io.diagon.protocol.write.WriteOperation;
 import java.lang.reflect.InvocationHandler;
@@ -69,6 +71,37 @@ class LateWorkTest extends ReplicatedShardFixture {
         bulk(primary, index("a", "later"));
         overtaken.complete(null);
         assertThat(lateWrite.await(1, TimeUnit.SECONDS)).isFalse();
+    }
+
+    @Test
+    void aPrimaryIndexesNothingWithReplacedAnalyzers() throws Exception {
+        CompletableFuture<Void> applying = new CompletableFuture<>();
+        CompletableFuture<Void> refused = new CompletableFuture<>();
+        beforeEngineCalls(method -> {
+            if (method.equals("applyAnalysis")) {
+                applying.complete(null);
+                refused.get(1, TimeUnit.MINUTES); // a busy worker
+            }
+        });
+        startMaster(Map.of());
+        Copy primary = startPrimary("node", "primary");
+        master.change(state -> {
+            IndexMetadata.Builder index = state.getIndicesBuilder(0);
+            long version = index.getMapping().getVersion() + 1;
+            index.setMappingVersion(version).getMappingBuilder().setVersion(version);
+            index.getAnalysisBuilder()
+                    .setGeneration(version)
+                    .addAnalyzersBuilder()
+                    .setName("default")
+                    .setType("simple");
+        });
+        applying.get(1, TimeUnit.MINUTES);
+
+        ShardBulkResult early = tryBulk(primary, WRITE);
+        refused.complete(null);
+
+        assertThat(ErrorCode.of(early.getFailure().getCode())).isEqualTo(ErrorCode.UNAVAILABLE_SHARDS);
+        awaitWritten(primary, WRITE);
     }
 
     private void beforeEngineCalls(ThrowingConsumer<String> listener) {

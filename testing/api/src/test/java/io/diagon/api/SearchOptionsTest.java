@@ -40,6 +40,7 @@ class SearchOptionsTest extends SharedClusterTest {
                 .asString();
 
         send("POST", "/analyzed/_close", "");
+        send("PUT", "/analyzed/_settings", "{\"analysis.analyzer.default.type\": \"whitespace\"}");
         send("POST", "/analyzed/_open", "");
 
         assertRejected("/_search/scroll/" + scroll, "", "search_context_missing_exception");

@@ -118,8 +118,8 @@ public final class ReaderLeases {
             shards.remove(shard);
             made.closeAll();
         });
-        shard.beforeRedefinition(changesAnalyzers -> {
-            if (made.size() > 0 && (changesAnalyzers || lacksMemory(shard))) {
+        shard.beforeRedefinition(endsReaders -> {
+            if (made.size() > 0 && (endsReaders || lacksMemory(shard))) {
                 revocation.accept(shard);
                 made.closeUnused();
             }
@@ -129,8 +129,8 @@ public final class ReaderLeases {
 
     /**
      * Each reader keeps the mapping of its start in the engine, and a replica cannot refuse the next mapping. So the
-     * readers of a shard end at such a change if its owner has no memory left. They always end at a change of the
-     * analyzers, which follows a close of the index. The listener closes the lasting ones.
+     * readers of a shard end at such a change if its owner has no memory left. They always end at a new definition of
+     * the analyzers, which follows a close of the index. The listener closes the lasting ones.
      */
     void onRevocation(Consumer<IndexShard> listener) {
         revocation = listener;

@@ -98,6 +98,7 @@ public final class PrimaryWriter {
             PrimaryGroup group = groups.of(shard, timeout);
             group.awaitCopies(bulk.getWaitForActiveShards(), timeout);
             shard.maintenance().awaitMerges(writeTimeout, pool::run);
+            requireCurrentAnalyzers(shard);
             batch = new PrimaryBatch(
                     shard,
                     pool.orRemote(shard.remote().mayWait()),
@@ -226,6 +227,16 @@ public final class PrimaryWriter {
                         || index.getSplit().getPhase() == Split.Phase.TARGET)
                 .isPresent()) {
             throw new SearchException(ErrorCode.UNAVAILABLE_SHARDS, "index is closed or has a write block");
+        }
+    }
+
+    /** An index opens even if a shard cannot build its new analyzers in time. The coordinator retries the write. */
+    private void requireCurrentAnalyzers(IndexShard shard) {
+        if (state.current()
+                .indexByUuid(shard.id().getIndexUuid())
+                .filter(shard::lacksAnalyzersOf)
+                .isPresent()) {
+            throw new SearchException(ErrorCode.UNAVAILABLE_SHARDS, "the shard has not built its new analyzers yet");
         }
     }
 

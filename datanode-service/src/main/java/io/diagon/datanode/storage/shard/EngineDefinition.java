@@ -29,7 +29,7 @@ final class EngineDefinition {
     private volatile IndexMetadata wanted;
     private volatile Consumer<Boolean> beforeChange = _ -> {};
     private volatile boolean isFailing;
-    private AnalysisSettings appliedAnalysis;
+    private volatile AnalysisSettings appliedAnalysis;
     /** The mapping for the engine is not kept: its parsed settings can be much larger than those of the state. */
     private IndexMetadata applied;
 
@@ -47,6 +47,15 @@ final class EngineDefinition {
 
     void set(IndexMetadata index) {
         wanted = index;
+    }
+
+    /** A reload of search analyzers changes only the generation, and does not count. */
+    boolean lacksAnalyzersOf(IndexMetadata index) {
+        AnalysisSettings own = appliedAnalysis;
+        AnalysisSettings other = index.getAnalysis();
+        return own.getGeneration() < other.getGeneration()
+                && !own.equals(
+                        other.toBuilder().setGeneration(own.getGeneration()).build());
     }
 
     /** Does not wait. The periodic run of the reconciler calls it again, also after a failure. */
@@ -76,7 +85,8 @@ final class EngineDefinition {
         try {
             IndexMetadata next = wanted;
             try {
-                beforeChange.accept(!next.getAnalysis().equals(appliedAnalysis));
+                // Readers outlive a reload, unless it has failed: their analyzers may leave no room for it.
+                beforeChange.accept(isFailing ? !next.getAnalysis().equals(appliedAnalysis) : lacksAnalyzersOf(next));
             } finally {
                 applyAndRelease(open, next);
             }
@@ -104,6 +114,7 @@ final class EngineDefinition {
         return open != null
                 && !lifecycle.state().isClosedOrFailed()
                 && (next.getMapping().getVersion() > lifecycle.mappingVersion()
+                        || lacksAnalyzersOf(next)
                         || !ShardSettings.haveSameEngineMapping(next, applied));
     }
 

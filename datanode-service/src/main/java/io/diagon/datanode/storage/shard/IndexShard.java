@@ -166,6 +166,11 @@ public final class IndexShard {
         return lifecycle.mappingVersion();
     }
 
+    /** Whether the index defines other analyzers than the engine has. */
+    public boolean lacksAnalyzersOf(IndexMetadata index) {
+        return definition.lacksAnalyzersOf(index);
+    }
+
     /**
      * @param revision an {@link IndexRevision} to wait for too
      * @throws SearchException PROCESS_CLUSTER_EVENT_TIMEOUT if the engine does not have this version of the mapping in
@@ -359,7 +364,7 @@ public final class IndexShard {
 
     /**
      * Sets the listener that runs in a pool before the engine gets a new mapping. Its argument tells whether the
-     * analyzers change.
+     * readers must give up their analyzers.
      */
     public void beforeRedefinition(Consumer<Boolean> listener) {
         definition.beforeChange(listener);

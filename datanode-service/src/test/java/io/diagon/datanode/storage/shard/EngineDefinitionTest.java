@@ -9,8 +9,11 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.common.ShardId;
+import io.diagon.protocol.mapping.AnalysisSettings;
 import io.diagon.protocol.mapping.IndexMapping;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -35,6 +38,27 @@ class EngineDefinitionTest {
 
         worker.complete(null);
         lifecycle.awaitMapping(2, 0, Duration.ofMinutes(1));
+    }
+
+    @Test
+    void readersOutliveAReloadUntilItFails() {
+        ShardEngine engine = Reflection.newProxy(ShardEngine.class, (_, _, _) -> {
+            throw new SearchException(ErrorCode.CIRCUIT_BREAKING, "searches keep too many old analyzers");
+        });
+        EngineDefinition definition = new EngineDefinition(
+                IndexMetadata.getDefaultInstance(),
+                new ShardLifecycle(ShardId.getDefaultInstance(), new RefreshListeners()),
+                Runnable::run);
+        List<Boolean> endsReaders = new ArrayList<>();
+        definition.beforeChange(endsReaders::add);
+        definition.set(IndexMetadata.newBuilder()
+                .setAnalysis(AnalysisSettings.newBuilder().setGeneration(1))
+                .build());
+
+        definition.applySoon(new OpenedShard(engine, null, null, -1));
+        definition.applySoon(new OpenedShard(engine, null, null, -1));
+
+        assertThat(endsReaders).containsExactly(false, true);
     }
 
     @Test
