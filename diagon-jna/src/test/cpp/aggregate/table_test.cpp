@@ -291,11 +291,13 @@ TEST_F(TableTest, FewOrAllTextsOfSeveralSegmentsHaveTheirOwnHashes) {
 }
 
 // Another cluster sends its own plans, and gets the shard's response as it is.
-TEST_F(TableTest, NoPlanTellsTheTextsOfHiddenDocuments) {
+TEST_F(TableTest, NoPlanTellsTheContentOfHiddenDocuments) {
   auto fill = [](fuzz::TemporaryShard& shard, unsigned texts) {
     shard.add(0, 2400, [texts](unsigned i) {
       const std::string text = "\"t" + std::to_string(i % texts) + "x\"";
-      return i % 8 == 0 ? document(5001 + i) : "{\"tag\":" + text + ",\"column\":" + text + "}";
+      if (i % 8 == 0) return document(5001 + i);
+      if (texts > 1 && i % 8 == 1) return std::string(R"({"tag":["a","b"],"number":[1,2],"unused_tag":["a","b"]})");
+      return "{\"tag\":" + text + ",\"column\":" + text + "}";
     });
   };
   fuzz::TemporaryShard few(fuzz::every_field()), many(fuzz::every_field());
@@ -309,6 +311,7 @@ TEST_F(TableTest, NoPlanTellsTheTextsOfHiddenDocuments) {
     auto& table = *request.mutable_aggregations(0)->mutable_table();
     const uint32_t text = add_step(table, "tag", v1::Step::TEXT);
     if (round % 4 == 0) table.mutable_measures()->rbegin()->set_step(text);
+    if (round % 16 == 5) add_step(table, "unused_tag", v1::Step::LONG);
     if (round % 16 == 1) table.mutable_measures()->rbegin()->set_filter(text);
     if (round % 16 == 2) *request.mutable_sort(0)->mutable_computed() = table.program();
     if (round % 16 == 3) *request.mutable_query()->mutable_computed() = table.program();

@@ -49,8 +49,8 @@ class RowsAggregator final : public Aggregator {
       for (const auto& key : spec_.keys()) {
         const Column* column = program_.column(key.step());
         const bool is_text = column != nullptr && column->kind == Column::Kind::kOrdinal;
-        writer.write(key.each_value() && program_.is_multi_valued(key.step()) ? read_lists(*column, docs_[segment])
-                                                                              : read(key.step(), docs_[segment]),
+        writer.write(key.each_value() && needs_lists(key.step(), docs_[segment]) ? read_lists(*column, docs_[segment])
+                                                                                 : read(key.step(), docs_[segment]),
                      is_text ? &column->terms : nullptr, table);
       }
     }
@@ -61,6 +61,16 @@ class RowsAggregator final : public Aggregator {
 
  private:
   bool has_too_many() const noexcept { return spec_.max_bytes() != 0 && matches_ * row_bytes_ > spec_.max_bytes(); }
+
+  // The encoding must not tell that a hidden document has several values.
+  bool needs_lists(uint32_t step, std::span<const uint32_t> docs) const {
+    if (!program_.is_multi_valued(step)) return false;
+    ColumnCursor cursor(*program_.column(step));
+    return !context_.snapshot.hides_documents() || std::ranges::any_of(docs, [&](uint32_t doc) {
+      const auto [begin, end] = cursor.indexes_of(doc);
+      return end - begin > 1;
+    });
+  }
 
   TableColumn read(uint32_t step, std::span<const uint32_t> docs) {
     TableColumn out;

@@ -103,12 +103,17 @@ StepBounds Program::open_field(v1::Step& spec) const {
   if (field != nullptr && !field->has_column()) fail_unsupported("the field has no doc values [" + spec.field() + "]");
   spec.set_field(field == nullptr ? "" : field->name);
   const auto kind = std::array{Column::Kind::kLong, Column::Kind::kDouble, Column::Kind::kOrdinal}[spec.type()];
+  auto require_kind = [&](Column::Kind actual) {
+    if (actual != kind) fail_unsupported("the field has another type [" + spec.field() + "]");
+  };
+  // The mapping comes first, because a column may exist only for hidden documents.
+  if (field != nullptr) require_kind(field->column_kind());
   StepBounds all{INT64_MAX, INT64_MIN, false};
   for (size_t i = 0; i < snapshot_.segment_count(); ++i) {
     const Column* column = snapshot_.segment(i).column(spec.field());
     all.may_be_null |= column == nullptr || column->docs_with_value < column->max_doc;
     if (column == nullptr) continue;
-    if (column->kind != kind) fail_unsupported("the field has another type [" + spec.field() + "]");
+    require_kind(column->kind);
     all.min = std::min(all.min, normalized(*column, column->min));
     all.max = std::max(all.max, normalized(*column, column->max));
   }
