@@ -82,7 +82,7 @@ Utf16Offsets::Utf16Offsets(std::string_view text) : bytes_(static_cast<uint32_t>
 
 uint32_t Utf16Offsets::byte_at(uint32_t units) const noexcept {
   uint32_t low = std::min(units, bytes_);
-  for (uint32_t high = std::min(bytes_, low + (bytes_ - total())); low < high;) {
+  for (uint32_t high = std::min(bytes_, low + 1 + (bytes_ - total())); low < high;) {
     const uint32_t middle = low + (high - low) / 2;
     if (at(middle) < units)
       low = middle + 1;

@@ -66,7 +66,7 @@ class Utf16Offsets {
            static_cast<uint32_t>(std::popcount(block.ends & before) + std::popcount(block.pairs & before));
   }
   uint32_t total() const noexcept { return at(bytes_); }
-  // The first byte of the character at an offset in UTF-16 units.
+  // The first byte of the character at an offset in UTF-16 units. An offset inside a character moves to its end.
   uint32_t byte_at(uint32_t units) const noexcept;
 
  private:

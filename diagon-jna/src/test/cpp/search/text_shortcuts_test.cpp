@@ -227,6 +227,7 @@ TEST(LocalBoundariesTest, AreThoseOfAPassOverTheText) {
     for (uint32_t byte = 0, units = 0; byte<text.size(); units += c> 0xFFFF ? 2 : 1) {
       ASSERT_TRUE(lengths.at(byte) == units && lengths.byte_at(units) == byte) << byte;
       byte = decode_utf8(text, byte, c);
+      ASSERT_EQ(Utf16Offsets(std::string_view(text).substr(0, byte)).byte_at(units + 1), byte);
     }
     const Boundaries::Next next = round % 2 == 0 ? next_word : next_sentence;
     std::set<uint32_t> all{0};
