@@ -4,6 +4,7 @@
 
 #include <vector>
 
+#include "base/cancellation.h"
 #include "base/depth_guard.h"
 #include "base/error.h"
 #include "base/utf8.h"
@@ -151,6 +152,7 @@ class Parser {
   void add(RegexpNodes::Ranges& ranges, char32_t low, char32_t high) const {
     ranges.emplace_back(low, high);
     if (!fold_ || high - low > 0x1000) return;
+    CancellationScope::spend(high - low);
     for (char32_t c = low; c <= high; ++c) {
       auto lower = static_cast<char32_t>(u_tolower(static_cast<UChar32>(c))),
            upper = static_cast<char32_t>(u_toupper(static_cast<UChar32>(c)));
