@@ -8,7 +8,6 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -53,9 +52,7 @@ public final class PartialReduce {
     public PartialReduce(List<Aggregation> aggregations, MemoryAccount memory) {
         this.aggregations = aggregations;
         this.memory = memory.inSteps();
-        this.heapFactor = any(aggregations, Aggregation::hasTable)
-                ? TABLE_FACTOR
-                : any(aggregations, Aggregation::hasStringStats) ? STRING_STATS_FACTOR : HEAP_FACTOR;
+        this.heapFactor = heapFactor(aggregations);
         this.paysEarly = paysEarly(aggregations);
     }
 
@@ -68,16 +65,14 @@ public final class PartialReduce {
 
     /** Its reduce script sees the state of each shard, in the order of the shards. */
     public static boolean hasScriptedMetric(List<Aggregation> aggregations) {
-        return any(aggregations, Aggregation::hasScriptedMetric);
+        return AggregationTree.anyMatch(aggregations, Aggregation::hasScriptedMetric);
     }
 
-    private static boolean any(List<Aggregation> aggregations, Predicate<Aggregation> test) {
-        for (Aggregation each : aggregations) {
-            if (test.test(each) || any(each.getSubAggregationsList(), test)) {
-                return true;
-            }
+    private static int heapFactor(List<Aggregation> aggregations) {
+        if (AggregationTree.anyMatch(aggregations, Aggregation::hasTable)) {
+            return TABLE_FACTOR;
         }
-        return false;
+        return AggregationTree.anyMatch(aggregations, Aggregation::hasStringStats) ? STRING_STATS_FACTOR : HEAP_FACTOR;
     }
 
     /**

@@ -2,6 +2,7 @@ package io.diagon.dsl.reduce.pipeline;
 
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.reduce.AggregationReducer;
+import io.diagon.dsl.reduce.AggregationTree;
 import io.diagon.dsl.reduce.pipeline.Buckets.Bucket;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.PartialAggregation;
@@ -34,22 +35,16 @@ public final class PipelineReducer {
 
     /** Looks for pipeline aggregations at every level of sub-aggregations. */
     public static boolean hasPipelines(List<Aggregation> aggregations) {
-        return aggregations.stream()
-                .anyMatch(
-                        aggregation -> aggregation.hasPipeline() || hasPipelines(aggregation.getSubAggregationsList()));
+        return AggregationTree.anyMatch(aggregations, Aggregation::hasPipeline);
     }
 
     /** Whether {@link #reduce} needs a thread for scripts. */
     public static boolean hasScripts(List<Aggregation> aggregations) {
-        for (Aggregation aggregation : aggregations) {
-            if (aggregation.hasScriptedMetric()
-                    || aggregation.getPipeline().hasScript()
-                    || aggregation.getTerms().getSignificance().hasScript()
-                    || hasScripts(aggregation.getSubAggregationsList())) {
-                return true;
-            }
-        }
-        return false;
+        return AggregationTree.anyMatch(
+                aggregations,
+                each -> each.hasScriptedMetric()
+                        || each.getPipeline().hasScript()
+                        || each.getTerms().getSignificance().hasScript());
     }
 
     /** @param reduced the results of the aggregations without the pipeline aggregations */
