@@ -125,7 +125,10 @@ final class Watchdog {
         }
     }
 
-    /** A new task ends the long pause, because it may fill the heap sooner. Nobody would be blamed then. */
+    /**
+     * A new task wakes the idle watchdog. A task can fill the heap within the idle interval. The watchdog can blame
+     * only a task that it has measured.
+     */
     private void awaitReading() {
         idleThread = Thread.currentThread();
         if (tasks.isEmpty()) {
