@@ -1,6 +1,5 @@
 package io.diagon.worker;
 
-import com.google.common.base.Suppliers;
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
 import io.diagon.error.ErrorCode;
@@ -20,7 +19,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -158,22 +156,12 @@ public final class Supervisor implements AutoCloseable {
      * container. No heap bounds their network buffers, classes and stacks. The processes that workers start count too.
      */
     public void limitMemory(long totalBytes) {
-        // The list reads all processes of the system. So it is made once a second, and only if memory is short.
-        Supplier<List<Long>> children = Suppliers.memoizeWithExpiration(
-                () -> workers().stream().flatMap(WorkerProcess::descendants).toList(), Duration.ofSeconds(1));
         var _ = timer.scheduleWithFixedDelay(
                 () -> {
                     List<WorkerProcess> running = workers();
                     long own =
                             MemoryProbe.anonymousBytes(ProcessHandle.current().pid());
-                    long ofWorkers = running.stream()
-                            .mapToLong(worker -> MemoryProbe.anonymousBytes(worker.pid()))
-                            .sum();
-                    if (own + ofWorkers > totalBytes / 3) {
-                        ofWorkers += children.get().stream()
-                                .mapToLong(MemoryProbe::anonymousBytes)
-                                .sum();
-                    }
+                    long ofWorkers = running.stream().mapToLong(WorkerProcess::anonymousBytes).sum();
                     if (!running.isEmpty() && own + ofWorkers > MAX_MEMORY_SHARE * totalBytes) {
                         LOG.warn("the node and its workers exhaust their memory [{} + {} bytes]", own, ofWorkers);
                         running.getLast().endForMemory(); // the quarantine goes first

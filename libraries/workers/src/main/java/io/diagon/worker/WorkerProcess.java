@@ -1,12 +1,14 @@
 package io.diagon.worker;
 
 import com.google.common.util.concurrent.Uninterruptibles;
+import io.diagon.memory.MemoryProbe;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.BlockingDeque;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingDeque;
@@ -14,7 +16,6 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,6 +24,7 @@ public final class WorkerProcess {
     private static final Logger LOG = LoggerFactory.getLogger(WorkerProcess.class);
     private static final int MAX_IDLE_SOCKETS = 16;
     private static final long BLAME_MILLIS = 250;
+    private static final long LIST_NANOS = Duration.ofSeconds(1).toNanos();
     private static final Duration START_POLL = Duration.ofMillis(10);
     /** A process closes its sockets before it has returned its memory. */
     private static final Duration EXIT_TIME = Duration.ofSeconds(5);
@@ -42,6 +44,8 @@ public final class WorkerProcess {
 
     private final AtomicInteger holds = new AtomicInteger();
     private volatile long lastUseNanos = System.nanoTime();
+    private List<Long> descendants = List.of();
+    private long listedNanos = lastUseNanos;
     private long seenHeartbeats;
     private int silentChecks;
 
@@ -81,9 +85,18 @@ public final class WorkerProcess {
         return process.pid();
     }
 
-    /** The ids of the processes that the worker has started. */
-    Stream<Long> descendants() {
-        return process.descendants().map(ProcessHandle::pid);
+    /**
+     * The resident memory of the worker and of the processes that it has started, without mapped files. Their list
+     * reads all processes of the system, so it is renewed once a second, and only after a call. One thread calls this.
+     */
+    long anonymousBytes() {
+        long now = System.nanoTime();
+        if (now - listedNanos > LIST_NANOS && (holds.get() > 0 || lastUseNanos - listedNanos > 0)) {
+            listedNanos = now;
+            descendants = process.descendants().map(ProcessHandle::pid).toList();
+        }
+        return MemoryProbe.anonymousBytes(pid())
+                + descendants.stream().mapToLong(MemoryProbe::anonymousBytes).sum();
     }
 
     /** Completes when the process has ended. */

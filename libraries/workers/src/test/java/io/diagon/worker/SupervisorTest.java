@@ -180,8 +180,8 @@ class SupervisorTest {
         assertThat(Repository.read(Path.of("/proc/" + pid + "/stat")).split(" ")[18])
                 .as("nice")
                 .isEqualTo("10");
-        supervisor.limitMemory(
-                2 * MemoryProbe.anonymousBytes(ProcessHandle.current().pid()) + (128 << 20));
+        long before = MemoryProbe.anonymousBytes(ProcessHandle.current().pid()) + MemoryProbe.anonymousBytes(pid);
+        supervisor.limitMemory(before * 7 / 2); // the new memory alone is most of it
         WorkerCall call = callOf("sender", LONG);
         call.forbidRepeat();
 
