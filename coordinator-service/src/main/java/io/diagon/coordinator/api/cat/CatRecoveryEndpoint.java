@@ -17,6 +17,7 @@ import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.shard.ShardRecovery;
+import io.diagon.text.HumanReadable;
 import io.diagon.text.LowerCase;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -92,9 +93,9 @@ final class CatRecoveryEndpoint implements RestEndpoint {
         return List.of(
                 Cell.of(recovery.index().getName()),
                 Cell.of(progress.getShard().getNumber()),
-                Cell.time(progress.getStartMillis()),
+                Cell.of(HumanReadable.time(progress.getStartMillis())),
                 Cell.of(progress.getStartMillis()),
-                Cell.time(progress.getStopMillis()),
+                Cell.of(HumanReadable.time(progress.getStopMillis())), // 1970 while it runs, as in OpenSearch
                 Cell.of(progress.getStopMillis()),
                 Cell.duration(recovery.millis()),
                 Cell.of(LowerCase.of(progress.getType().name())),

@@ -121,7 +121,8 @@ class CatEndpointsTest {
         RestCalls calls = new RestCalls(new CatRecoveryEndpoint(watcher, stats));
         assertThat(calls.text("/_cat/recovery/books?h=i,s,ty,st,snode,f,fr,fp,b,br,bp,top"))
                 .isEqualToIgnoringWhitespace("books 0 peer index first 4 2 50.0% 1000b 250b 25.0% -1.0%");
-        assertThat(calls.text("/_cat/recovery?active_only&h=i")).isEqualToIgnoringWhitespace("books");
+        assertThat(calls.text("/_cat/recovery?active_only&h=i,stop"))
+                .isEqualToIgnoringWhitespace("books 1970-01-01T00:00:00.000Z");
     }
 
     @Test
