@@ -87,7 +87,10 @@ public final class NodeApi {
         ShardRegistry shards = storage.shards();
         this.readers = new OpenReaders(
                 leases,
-                uuid -> state.current().indexByUuid(uuid).isPresent(),
+                uuid -> state.current()
+                        .indexByUuid(uuid)
+                        .filter(index -> index.getState() != IndexMetadata.State.CLOSED)
+                        .isPresent(),
                 limit -> limit.in(state.current().settings(), settings.limits().openReaders()),
                 System::nanoTime,
                 ledger);

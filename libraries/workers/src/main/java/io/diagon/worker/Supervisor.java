@@ -161,7 +161,9 @@ public final class Supervisor implements AutoCloseable {
                     List<WorkerProcess> running = workers();
                     long own =
                             MemoryProbe.anonymousBytes(ProcessHandle.current().pid());
-                    long ofWorkers = running.stream().mapToLong(WorkerProcess::anonymousBytes).sum();
+                    long ofWorkers = running.stream()
+                            .mapToLong(WorkerProcess::anonymousBytes)
+                            .sum();
                     if (!running.isEmpty() && own + ofWorkers > MAX_MEMORY_SHARE * totalBytes) {
                         LOG.warn("the node and its workers exhaust their memory [{} + {} bytes]", own, ofWorkers);
                         running.getLast().endForMemory(); // the quarantine goes first
