@@ -68,6 +68,28 @@ class SecureSnapshotTest extends SecureClusterTest {
     }
 
     @Test
+    void aRestoreIntoADataStreamNeedsThePermissionToWrite() {
+        ADMIN.ok("PUT", "/_index_template/ds", "{\"index_patterns\": [\"ds-*\"], \"data_stream\": {}}");
+        List.of("ds-own", "ds-other").forEach(name -> ADMIN.ok("POST", "/" + name + "/_doc", "{\"@timestamp\": 1}"));
+        List.of("ds-own", "ds-other").forEach(name -> ADMIN.ok("POST", "/" + name + "/_rollover", ""));
+        ADMIN.ok("PUT", "/_snapshot/r/streams?wait_for_completion=true", "{\"indices\": \"ds-own\"}");
+        ADMIN.ok("POST", "/.ds-ds-other-000001/_close", "");
+        Client planter = user("planter", """
+            {"cluster_permissions": ["cluster:admin/snapshot/*"],
+             "index_permissions": [{"index_patterns": ["ds-own"], "allowed_actions": ["*"]},
+               {"index_patterns": ["*ds-other*"], "allowed_actions": ["indices:admin/*"]}]}""");
+        String body = "{\"indices\": \"%s\", \"rename_pattern\": \"own\", \"rename_replacement\": \"other\"}";
+
+        // The second one would replace the closed index, and inherit its data stream.
+        assertThat(List.of("ds-own", ".ds-ds-own-000001"))
+                .allSatisfy(source -> assertThat(
+                                planter.send("POST", "/_snapshot/r/streams/_restore", body.formatted(source))
+                                        .body())
+                        .contains("no permissions for [indices:data/write/index]"));
+        ADMIN.ok("DELETE", "/_data_stream/ds-*", "");
+    }
+
+    @Test
     void aCopyInheritsNoRepositoryAndAnIndexCanLeaveIt() {
         Client heir = user("heir", LedgerTest.ROLE.formatted(""));
         ADMIN.ok("PUT", "/_snapshot/bucket", "{\"type\": \"fs\", \"settings\": {\"location\": \"left\"}}");

@@ -182,6 +182,8 @@ public final class Restores {
                         alias, index.toBuilder().clearAliases().build()));
         if (commands.state().indices().containsKey(index.getName())) {
             access.to(Action.DELETE_INDEX).checkName(commands.state(), index.getName());
+            // The readers of the replaced index get the new documents, also by its aliases and its data stream.
+            access.to(Action.INDEX).checkName(commands.state(), index.getName());
         }
     }
 
