@@ -15,7 +15,7 @@ class SourceParser {
  public:
   using Json = simdjson::dom::element;
 
-  // The result is valid until the next call.
+  // The result is valid until the next call, also if that one fails. A later use would read any memory.
   simdjson::simdjson_result<Json> parse(std::string_view source);
 
   // A string without its quotes, a number as the document spells it, or else the JSON of a value of the last document.

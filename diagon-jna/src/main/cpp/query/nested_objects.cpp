@@ -50,8 +50,9 @@ void NestedObjects::identify(size_t segment, uint32_t doc, v1::FetchedDocument& 
 std::string NestedObjects::read(const std::string& source, const v1::FetchedDocument& identified) {
   if (source.empty()) return "";
   if (source != source_) {  // nested documents of the same document often follow each other
+    source_.clear();        // a failed parse has overwritten the strings of root_
+    if (parser_.parse(source).get(root_) != simdjson::SUCCESS) return "";
     source_ = source;
-    if (parser_.parse(source_).get(root_) != simdjson::SUCCESS) return "";
   }
   element at = root_;
   for (const v1::NestedIdentity& identity : identified.nested()) {

@@ -33,13 +33,14 @@ Hole hole_for(const FieldDef& field, std::string_view text) {
 bool is_space(char c) { return c == ' ' || c == '\n' || c == '\t' || c == '\r'; }
 
 // Finds the values of a source by a scan of its own, because the JSON parser does not tell where they are. A wrong
-// guess only leaves a value uncut.
+// guess only leaves a value uncut. The scan does not know the end of a comment, so it gives up at the first one.
 class SourceCutter {
  public:
   SourceCutter(std::string_view source, std::span<const ColumnValue> values, std::string& shape, std::string& record)
       : source_(source), values_(values), shape_(shape), record_(record) {}
 
-  void run() {
+  // Returns false if the source must stay whole.
+  bool run() {
     for (size_t at = 0; at < source_.size() && shape_.size() <= kMaxShapeBytes;) {
       const char c = source_[at];
       if (c == '"') {
@@ -56,6 +57,7 @@ class SourceCutter {
         scalar(at, end);
         at = end;
       } else {
+        has_comment_ |= c == '/';
         if (c == '{') parents_.push_back(key_);
         if (c == '}' && !parents_.empty()) {
           key_ = parents_.back();
@@ -65,6 +67,7 @@ class SourceCutter {
       }
     }
     append_string(source_.substr(done_), shape_);
+    return shape_.size() <= kMaxShapeBytes && !has_comment_;
   }
 
   // Returns whether the source has the shape, which then is one with a hole for each of the values.
@@ -74,7 +77,8 @@ class SourceCutter {
       const std::string_view text = take_string(shape);
       if (source_.substr(done_, text.size()) != text) return false;
       done_ += text.size();
-      if (shape.empty() || done_ == source_.size()) return shape.empty() && done_ == source_.size() && values_.empty();
+      if (shape.empty() || done_ == source_.size())
+        return shape.empty() && done_ == source_.size() && values_.empty() && !has_comment_;
       const auto hole = static_cast<Hole>(shape.front());
       shape.remove_prefix(1);
       if (hole == Hole::kUncut) {
@@ -101,9 +105,9 @@ class SourceCutter {
     while (at < source_.size() && is_space(source_[at])) ++at;
     return at;
   }
-  size_t end_of_word(size_t at) const {
+  size_t end_of_word(size_t at) {
     auto ends = [](char c) { return c == ',' || c == '}' || c == ']' || is_space(c); };
-    while (at < source_.size() && !ends(source_[at])) ++at;
+    while (at < source_.size() && !ends(source_[at])) has_comment_ |= source_[at++] == '/';
     return at;
   }
   // Returns the size of the source if the string has no end.
@@ -115,10 +119,12 @@ class SourceCutter {
     }
     return source_.size();
   }
-  size_t end_of_array(size_t at) const {
+  size_t end_of_array(size_t at) {
     for (size_t depth = 0; at < source_.size(); ++at) {
       if (source_[at] == '"')
         at = closing_quote(at);
+      else if (source_[at] == '/')
+        has_comment_ = true;
       else if (source_[at] == '[')
         ++depth;
       else if (source_[at] == ']' && --depth == 0)
@@ -151,7 +157,7 @@ class SourceCutter {
   // so may the vectors of its objects. Returns where the scan goes on.
   size_t array(size_t begin) {
     const size_t end = end_of_array(begin), first = skip_spaces(begin + 1);
-    // Each level of arrays is scanned again, and a comment may have any number of levels.
+    // Each level of arrays is scanned again.
     constexpr size_t kMaxScans = 16;
     const bool may_enter = (scanned_ += end - begin) <= kMaxScans * source_.size();
     for (size_t i = 0; i < std::min(values_.size(), kLookahead); ++i) {
@@ -195,7 +201,8 @@ class SourceCutter {
   std::string_view key_;
   std::vector<std::string_view> parents_;  // the keys of the open objects; that of the root is empty
   size_t done_ = 0;                        // the bytes before are in the shape or the record
-  size_t scanned_ = 0;                     // the bytes of all arrays
+  bool has_comment_ = false;
+  size_t scanned_ = 0;  // the bytes of all arrays
 };
 
 }  // namespace
@@ -205,8 +212,7 @@ void cut_source(std::string_view source, std::span<const ColumnValue> values, st
   if (!shape.empty() && SourceCutter(source, values, shape, record).has_shape()) return;
   shape.clear();
   record.clear();
-  SourceCutter(source, values, shape, record).run();
-  if (shape.size() <= kMaxShapeBytes) return;
+  if (SourceCutter(source, values, shape, record).run()) return;
   shape.clear();
   record.clear();
 }

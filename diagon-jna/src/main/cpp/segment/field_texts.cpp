@@ -49,7 +49,7 @@ FieldTexts::Places FieldTexts::places_in(std::string_view shape) {
     holes.emplace_back(hole, hole.kind == Hole::kUncut ? uncut++ : 0);
     return std::to_string(holes.size());
   });
-  // A quote in a comment misleads the search for holes.
+  // Version 1.0 has cut sources with comments, whose quotes mislead the search for holes.
   if (shape.empty() || example.find("/*") != std::string::npos || example.find("//") != std::string::npos) return {};
   try {
     parse(example);

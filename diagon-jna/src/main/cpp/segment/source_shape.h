@@ -25,8 +25,8 @@ class VectorField;
 //            name of the field. Then a string with the last bytes. See append_string
 //   record   a string for each uncut value
 //
-// The empty shape stands for a source that is whole in its record. A hole says how its value is printed, so a change of
-// the mapping does not change a source.
+// The empty shape stands for a source that is whole in its record, such as one with a comment. A hole says how its
+// value is printed, so a change of the mapping does not change a source.
 enum class Hole : uint8_t {
   kUncut,
   kTerm,

@@ -1,6 +1,7 @@
 #include <algorithm>
 #include <random>
 
+#include "query/nested_objects.h"
 #include "search/search_fixture.h"
 #include "suite.h"
 
@@ -71,6 +72,17 @@ TEST_F(InnerHitsTest, AreTheNestedDocumentsThatMatch) {
       }
     }
   }
+}
+
+// Version 1.0 could rebuild a source with a comment so that it is no JSON.
+TEST_F(InnerHitsTest, AMalformedSourceHasNoObjects) {
+  const auto snapshot = fixture_.shard().snapshot();
+  NestedObjects objects(QueryContext{*snapshot});
+  v1::FetchedDocument first;
+  first.add_nested()->set_field("comments");
+
+  ASSERT_EQ(objects.read(R"({"comments":[{"word":"a"}]})", first), R"({"word":"a"})");
+  for (int i = 0; i < 2; ++i) EXPECT_EQ(objects.read(R"({"comments":[{"word":"b"}] 1})", first), "");
 }
 
 }  // namespace

@@ -209,6 +209,30 @@ TEST_F(SourceTest, VectorsOfNestedDocumentsAreStoredOnce) {
   shard_.reset();
 }
 
+// A quote in a comment would make the rest of it look like values, and a vector does not come back with its spaces.
+TEST_F(SourceTest, ASourceWithACommentComesBackWhole) {
+  auto& vector = *config_.mutable_mapping()->add_properties();
+  vector.set_name("v");
+  vector.set_type(v1::KNN_VECTOR);
+  vector.mutable_vector()->set_dimension(2);
+  vector.mutable_vector()->set_m(4);
+  vector.mutable_vector()->set_ef_construction(4);
+  shard_.reset();
+  const TemporaryDirectory directory;
+  shard_ = std::make_unique<Shard>(directory.path(), config_);
+  v1::WriteBatch batch;
+  for (const std::string before : {R"(/*"*/[0/*"*/)", R"([0/*]*/)", R"([/*"*/0/*"]*/)"}) {
+    auto& operation = *batch.add_operations();
+    operation.set_id(before);
+    operation.set_source("{\"f2\":" + before + " //\"v\":[1\n,2],\"v\":[1,2]}");
+    sources_[operation.id()] = operation.source();
+  }
+  shard_->write(batch);
+  shard_->refresh();
+  expect_all_sources();
+  shard_.reset();
+}
+
 TEST_F(SourceTest, AFullShardRefusesDocuments) {
   shard_.reset();
   config_.set_max_docs(50);

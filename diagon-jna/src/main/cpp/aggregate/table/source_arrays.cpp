@@ -35,7 +35,7 @@ class ArrayFinder {
     return shape.empty() || finds_with("0") ? Place::kSource : finds_with("[]") ? Place::kRecord : Place::kNone;
   }
 
-  // Also true for malformed JSON, as a comment can make it of a shape.
+  // Also true for malformed JSON, as a comment in a shape of version 1.0 can make it.
   bool finds(std::string_view source) {
     ++sources_;
     simdjson::dom::object document;
