@@ -33,6 +33,12 @@ char context_byte(size_t definition) noexcept {
   return static_cast<char>(Completion::kFirstContext + static_cast<int>(definition));
 }
 
+void check_context(std::string_view context) {
+  if (const size_t at = context.find(Completion::kContextEnd); at != std::string_view::npos)
+    reject_argument("Illegal value [" + std::string(context.substr(1)) + "] UTF-16 codepoint [0x1d] at position " +
+                    std::to_string(at) + " is a reserved character");
+}
+
 size_t find_context(const FieldDef& field, std::string_view name) {
   std::vector<std::string> names;
   for (size_t i = 0; i < field.contexts.size(); ++i) {

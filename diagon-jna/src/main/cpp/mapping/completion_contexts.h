@@ -12,6 +12,8 @@ namespace diagon {
 
 // The first byte of the contexts that a definition has, see Completion.
 char context_byte(size_t definition) noexcept;
+// Throws kIllegalArgument if the context, with its first byte, contains the end of a context.
+void check_context(std::string_view context);
 // The number of the definition with this name. Throws kIllegalArgument if there is none.
 size_t find_context(const FieldDef& field, std::string_view name);
 

@@ -7,6 +7,7 @@
 #include <tuple>
 #include <vector>
 
+#include "base/assertions.h"
 #include "base/cancellation.h"
 #include "base/error.h"
 #include "mapping/completion.h"
@@ -100,6 +101,7 @@ class MatchingInputs : public BestCompletions::Collector {
         const uint32_t begin = terms.ordinal();
         const ContextFilters::Match found = filters.match(term);
         if (!found.matches) {
+          DIAGON_ASSERT(found.next.empty() || found.next > term);
           at = !found.next.empty() && terms.seek_ceil(found.next);
           continue;
         }

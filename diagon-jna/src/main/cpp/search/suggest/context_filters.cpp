@@ -29,6 +29,7 @@ ContextFilters::ContextFilters(const FieldDef& field, const v1::CompletionSugges
 }
 
 void ContextFilters::add(std::string context, bool prefix, uint32_t boost) {
+  check_context(context);
   size_t length = context.size();
   if (!prefix) context += Completion::kContextEnd;
   filters_.push_back({std::move(context), length, boost});

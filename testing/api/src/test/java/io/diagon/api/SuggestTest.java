@@ -192,6 +192,12 @@ class SuggestTest extends SharedClusterTest {
                 "/c/_search",
                 "{\"suggest\": {\"r\": {\"prefix\": \"f\", \"completion\": {\"field\": \"c\"}}}}",
                 "Missing mandatory contexts in context query");
+        // The end of a context would let a search probe the inputs after it, also those of hidden documents.
+        String ended = "{\"kind\": \"big\\u001df\"}";
+        String reserved = "UTF-16 codepoint [0x1d] at position 4 is a reserved character";
+        assertRejected(
+                "GET", "/c/_search?timeout=1s", "{\"suggest\": {\"r\": " + prefix.formatted(ended) + "}}", reserved);
+        assertRejected("PUT", "/c/_doc/3", "{\"c\": {\"input\": \"foo\", \"contexts\": " + ended + "}}", reserved);
         assertRejected(
                 "GET",
                 "/c/_search",
