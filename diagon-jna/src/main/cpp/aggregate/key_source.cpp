@@ -9,6 +9,7 @@
 
 #include "aggregate/date_rounding.h"
 #include "aggregate/geo_cell.h"
+#include "base/cancellation.h"
 #include "base/error.h"
 #include "columns/global_ordinals.h"
 #include "columns/zone_map.h"
@@ -74,7 +75,8 @@ class Ordinals {
   static constexpr bool ascends = true, has_all_codes = true;
 
   Ordinals(const ValuesSource& source, const QueryContext& context)
-      : ordinals_(source.field() == nullptr ? nullptr : &context.snapshot.ordinals(source.field()->name)),
+      : snapshot_(context.snapshot),
+        ordinals_(source.field() == nullptr ? nullptr : &context.snapshot.ordinals(source.field()->name)),
         field_(source.field()) {
     if (!source.missing_term()) return;
     missing_ = *source.missing_term();
@@ -99,10 +101,8 @@ class Ordinals {
     }
     // The after_key of a binary field is the value as it was indexed, which may lack its padding.
     const std::string& key = value.string_value();
-    const uint32_t given = ordinals_->terms().lower_bound(key);
-    if (field_->type == v1::BINARY && given < size() && ordinals_->terms().term(given) == key)
-      return {Place::kAt, given};
-    const std::string term = field_->column_term(key);
+    std::string term = field_->column_term(key);
+    if (field_->type == v1::BINARY && term != key && is_in_live_document(key)) term = key;
     uint32_t place = ordinals_->terms().lower_bound(term);
     if (place == ordinals_->size()) return {Place::kAboveAll, 0};
     return {ordinals_->terms().term(place) == term ? Place::kAt : Place::kBefore, place};
@@ -115,7 +115,24 @@ class Ordinals {
 
  private:
   uint32_t size() const { return ordinals_ == nullptr ? 0 : ordinals_->size(); }
+  // The dictionary also has the terms of hidden documents.
+  bool is_in_live_document(std::string_view term) const {
+    bool found = false;
+    for (size_t i = 0; i < snapshot_.segment_count(); ++i) {
+      const SegmentReader& segment = snapshot_.segment(i);
+      const Column* column = segment.column(field_->name);
+      const auto ordinal = column == nullptr ? std::nullopt : column->terms.find(term);
+      if (!ordinal) continue;
+      ColumnCursor cursor(*column);
+      for (uint32_t doc = 0; doc < segment.max_doc() && !found; ++doc) {
+        CancellationScope::spend(1);
+        if (segment.is_live(doc)) cursor.each_value(doc, [&](int64_t value) { found |= value == *ordinal; });
+      }
+    }
+    return found;
+  }
 
+  const Snapshot& snapshot_;
   const GlobalOrdinals* ordinals_;  // null if the field is not mapped
   const FieldDef* field_;
   const uint32_t* map_ = nullptr;

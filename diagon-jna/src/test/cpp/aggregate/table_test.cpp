@@ -326,6 +326,33 @@ TEST_F(TableTest, NoPlanTellsTheContentOfHiddenDocuments) {
   }
 }
 
+TEST_F(TableTest, TheNumberOfGroupsDoesNotTellThatAHiddenDocumentHasSeveralValues) {
+  auto groups = [](const std::string& hidden) {
+    fuzz::TemporaryShard shard(fuzz::every_field());
+    for (unsigned from : {0, 30}) {
+      shard.add(from, from + 30, [&](unsigned i) {
+        return i % 30 == 0 ? "{\"tag\":" + hidden + "}"
+                           : "{\"flag\":true,\"tag\":\"t" + std::to_string(100 + i) + "\"}";
+      });
+    }
+    v1::ReadRestriction role;
+    role.mutable_documents()->mutable_exists()->set_field("flag");
+    v1::ShardSearchRequest request;
+    request.set_restriction(role.SerializeAsString());
+    v1::TableAggregation& table = *request.add_aggregations()->mutable_table();
+    table.set_is_grouped(true);
+    table.set_limit(1);
+    table.add_keys()->set_step(add_step(table, "tag", v1::Step::TEXT));
+    table.mutable_keys(0)->set_each_value(true);
+    table.add_order();
+    table.add_measures();
+    v1::ShardSearchResponse response;
+    EXPECT_TRUE(response.ParseFromString(search(*shard->snapshot(), request.SerializeAsString(), 0, 0, nullptr)));
+    return response.aggregations(0).table().shards(0).groups();
+  };
+  EXPECT_EQ(groups(R"("a")"), groups(R"(["a","b"])"));
+}
+
 TEST_F(TableTest, ExtremeValuesAndMalformedProgramsGiveAResultOrAnError) {
   fuzz::TemporaryShard extremes(fuzz::every_field());
   for (unsigned from = 0; from < 60; from += 20) extremes.add(from, from + 20, fuzz::any_document);

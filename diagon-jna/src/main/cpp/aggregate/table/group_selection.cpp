@@ -26,9 +26,10 @@ struct GroupOrder {
 
 }  // namespace
 
-FirstGroups::FirstGroups(const v1::TableAggregation& spec, uint32_t max_group)
+FirstGroups::FirstGroups(const v1::TableAggregation& spec, uint32_t max_group, const Snapshot& shard)
     : spec_(spec),
-      is_active_(spec.limit() != 0 && !spec.has_top_measure() && !spec.order().empty() && max_group >= kProgramRows) {
+      is_active_(spec.limit() != 0 && !spec.has_top_measure() && !spec.order().empty() && max_group >= kProgramRows &&
+                 !shard.hides_documents()) {
   for (const auto& order : spec.order()) {
     if (std::cmp_greater_equal(order.key(), spec.keys_size())) reject_argument("the order has an unknown key");
   }

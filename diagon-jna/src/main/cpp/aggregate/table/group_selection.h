@@ -11,9 +11,10 @@ class FirstGroups {
  public:
   // Fails with kIllegalArgument if the order has an unknown key. The request must outlive this. max_group: no group has
   // a higher number.
-  FirstGroups(const v1::TableAggregation& spec, uint32_t max_group);
+  FirstGroups(const v1::TableAggregation& spec, uint32_t max_group, const Snapshot& shard);
 
-  // False for other requests, and for so few possible groups that counting a row costs less than comparing it.
+  // False for other requests, and for so few possible groups that counting a row costs less than comparing it. Also
+  // false with hidden documents: their values decide where rows are compared, and the size of the table would tell it.
   bool is_active() const noexcept { return is_active_; }
   // Returns a group that is not before the last one of the response. Empty if the table shows none yet.
   std::optional<uint32_t> bound(const GroupTable& table);

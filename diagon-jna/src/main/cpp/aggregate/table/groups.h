@@ -82,7 +82,7 @@ class GroupsAggregator final : public Aggregator {
   Program program_;
   std::vector<ShardValues> keys_;
   const uint32_t max_group_;
-  FirstGroups first_groups_{spec_, max_group_};
+  FirstGroups first_groups_{spec_, max_group_, context_.snapshot};
   GroupTable table_;
   Measures measures_;
   size_t segment_ = 0;

@@ -22,7 +22,7 @@ class HiddenDocumentsTest extends SecureClusterTest {
     static void createIndices() {
         create("twin-a", """
             {'k': 's%03d', 'n': 48213, 'm': 'alpha beta', 't': 's%<03d zzé%<d secret', \
-            'many': ['a', 'b'],"""::formatted);
+            'many': ['a', 'b'], 'bytes': 'YQ',"""::formatted);
         create("twin-b", _ -> "{'k': 'a', 'n': 100, 'm': 'q', 't': 'a', 'many': 'a',");
         reader = user("twin-reader", """
             {"cluster_permissions": ["cluster:admin/opensearch/sql"],
@@ -35,13 +35,14 @@ class HiddenDocumentsTest extends SecureClusterTest {
     private static void create(String index, IntFunction<String> hidden) {
         ADMIN.ok("PUT", "/" + index, """
             {"settings": {"number_of_shards": 1}, "mappings": {"properties": {"k": {"type": "keyword"},
-              "many": {"type": "keyword"}, "hidden": {"type": "keyword"}, "m": {"type": "match_only_text"}}}}""");
+              "many": {"type": "keyword"}, "hidden": {"type": "keyword"}, "m": {"type": "match_only_text"},
+              "bytes": {"type": "binary", "doc_values": true}}}}""");
         String visible = "{'index': {}}\n{'k': 'a', 'n': %d, 'sign': %d, 'flag': true, %s}\n";
         IntFunction<String> item =
                 id -> "{'index': {'_id': '" + id + "'}}\n" + hidden.apply(id) + " 'hidden': 'yes', 'one': 1}\n";
         String bulk = visible.formatted(100, 1, "'m': 'alpha beta', 'many': 'a', 't': 'a " + "z".repeat(40) + "'")
                         .repeat(2)
-                + visible.formatted(101, -1, "'g': 'x'")
+                + visible.formatted(101, -1, "'g': 'x', 'bytes': 'YQ=='")
                 + visible.formatted(100, 1, "'g': 'x'").repeat(20)
                 + IntStream.range(0, 300).mapToObj(item).collect(Collectors.joining());
         ADMIN.ok("POST", "/" + index + "/_bulk?refresh=true", bulk.replace('\'', '"'));
@@ -62,6 +63,7 @@ class HiddenDocumentsTest extends SecureClusterTest {
                 """
         'aggs': {'t': {'terms': {'field': 'n', 'size': 1, 'shard_size': 1, 'missing': -30000},
           'aggs': {'p': {'percentiles': {'field': 'sign', 'hdr': {}}}}}}""",
+                "'aggs': {'c': {'composite': {'sources': [{'b': {'terms': {'field': 'bytes'}}}], 'after': {'b': 'YQ'}}}}",
                 "'aggs': {'s': {'diversified_sampler': {'field': 'many'}}}",
                 """
         'query': {'bool': {'filter': [{'match_phrase': {'m': 'alpha beta'}},
