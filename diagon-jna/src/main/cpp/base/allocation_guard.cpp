@@ -24,6 +24,7 @@ using Work = AllocationGuard::Work;
 constexpr size_t kCheckInterval = AllocationGuard::kCheckInterval;
 constexpr size_t kAdmissionInterval = size_t{1} << 20;
 constexpr size_t kUnguarded = SIZE_MAX;
+constexpr int64_t kWatchNanos = 10'000'000;
 
 std::atomic<uint64_t> process_limit{0};
 std::atomic<size_t> bytes_until_first_check{kCheckInterval};
@@ -58,6 +59,13 @@ uint64_t expected_bytes() noexcept {
 
 uint64_t with_reserve(uint64_t limit) noexcept { return limit + limit / 16; }
 
+// A trim walks the whole heap, so all threads share one in each second.
+bool trim() noexcept {
+  static std::atomic<time_t> trimmed{0};
+  const time_t now = std::time(nullptr);
+  return trimmed.exchange(now) != now && malloc_trim(0) != 0;
+}
+
 void admit_small(bool uses_reserve, uint64_t& next_check) {
   if (allocated_bytes < next_check) return;
   const uint64_t limit = process_limit.load(std::memory_order_relaxed);
@@ -65,12 +73,6 @@ void admit_small(bool uses_reserve, uint64_t& next_check) {
     const uint64_t resident = anonymous_bytes();
     if (resident > with_reserve(limit)) GroupMemory::revoke_largest();
     return resident <= (uses_reserve ? with_reserve(limit) : limit) + GroupMemory::total(true);
-  };
-  // A trim walks the whole heap, so refused calls share one in each second.
-  static std::atomic<time_t> trimmed{0};
-  auto trim = [] {
-    const time_t now = std::time(nullptr);
-    return trimmed.exchange(now) != now && malloc_trim(0) != 0;
   };
   if (limit != 0 && !fits() && !(trim() && fits())) throw std::bad_alloc();
   next_check = allocated_bytes + kAdmissionInterval;
@@ -134,7 +136,15 @@ bool AllocationGuard::is_in_request() noexcept { return is_guarded && guarded_wo
 bool AllocationGuard::reclaim(uint64_t wanted) noexcept { return is_guarded && open_group_memory().reclaim(wanted); }
 
 void AllocationGuard::check_revoked() {
-  if (GroupMemory::is_any_open() && group_memory.is_revoked()) throw std::bad_alloc();
+  if (!group_memory.is_open() || !is_in_request()) return;
+  thread_local int64_t next_nanos = 0;
+  if (const int64_t now = EventLoop::coarse_nanos(); now >= next_nanos) {
+    next_nanos = now + kWatchNanos;
+    const uint64_t most = with_reserve(process_limit.load(std::memory_order_relaxed));
+    auto fits = [most] { return most == 0 || anonymous_bytes() <= most; };
+    if (!fits() && !(trim() && fits())) GroupMemory::revoke_largest();
+  }
+  if (group_memory.is_revoked()) throw std::bad_alloc();
 }
 
 void AllocationGuard::set_process_limit(uint64_t bytes, size_t unchecked_bytes) noexcept {

@@ -56,7 +56,9 @@ class AllocationGuard {
 
   // See GroupMemory::reclaim. Returns false outside of a guard.
   static bool reclaim(uint64_t wanted) noexcept;
-  // Throws std::bad_alloc if another group has reclaimed the memory of this thread.
+  // Throws std::bad_alloc if the memory of this thread is revoked. The heap and the network buffers of the host grow
+  // without a check. So a large request measures the process here, every 10 ms. A sixteenth above the limit, it revokes
+  // the largest request.
   static void check_revoked();
 
   // A check takes about 10 us, and filling this many bytes takes milliseconds.

@@ -4,7 +4,9 @@
 #include <new>
 #include <utility>
 
+#include "base/allocation_guard.h"
 #include "base/event_loop.h"
+#include "base/group_memory.h"
 
 namespace diagon {
 
@@ -23,8 +25,10 @@ class CancellationScope {
   CancellationScope(const CancellationScope&) = delete;
 
   static const volatile int32_t* flag() noexcept { return flag_; }
+  // Also throws std::bad_alloc if the request has to give up its memory.
   static void check() {
     if ((flag_ != nullptr && *flag_ != 0) || EventLoop::is_overdue()) throw Cancelled();
+    if (GroupMemory::is_any_open()) AllocationGuard::check_revoked();
   }
   // For an inner loop whose length the user chooses. A step takes about a nanosecond.
   static void spend(uint64_t steps) {

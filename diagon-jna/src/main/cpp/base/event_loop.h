@@ -40,13 +40,14 @@ class EventLoop {
     return std::unique_lock(mutex);
   }
 
- private:
+  // A monotonic time with the resolution of the kernel's tick.
   static int64_t coarse_nanos() noexcept {
     timespec now{};
     ::clock_gettime(CLOCK_MONOTONIC_COARSE, &now);
     return now.tv_sec * 1'000'000'000 + now.tv_nsec;
   }
 
+ private:
   static inline thread_local int64_t end_nanos_ = 0;
 };
 

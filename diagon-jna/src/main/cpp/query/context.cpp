@@ -45,7 +45,6 @@ bool Deadline::expired() const {
     if (cancelled_ != nullptr && *cancelled_ != 0) throw Error(ErrorCode::kTaskCancelled, "task cancelled");
     CancellationScope::check();
     if (cancelled_ == nullptr) break;  // the work of no single request, which may hold a lock
-    AllocationGuard::check_revoked();
   } while (!noticed_ && !scheduler::await_turn());
   return noticed_;
 }

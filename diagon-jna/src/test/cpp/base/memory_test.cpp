@@ -328,6 +328,24 @@ TEST_F(MemoryTest, MemoryThatIsAllocatedAndNotTouchedCounts) {
   EXPECT_THROW(second.reserve(200 << 20), std::bad_alloc);
 }
 
+TEST_F(MemoryTest, ALargeRequestThatOnlyComputesEndsWhenTheProcessGrows) {
+  AllocationGuard::set_process_limit(resident_bytes() + (100 << 20));
+  const int32_t flag = 0;
+  const CancellationScope cancellation(&flag);
+  const AllocationGuard guard;
+  const std::string held(50 << 20, 'x');
+  auto compute = [] {
+    for (int i = 0; i < 100; ++i) {
+      CancellationScope::check();
+      std::this_thread::sleep_for(std::chrono::milliseconds(1));
+    }
+  };
+  EXPECT_NO_THROW(compute());
+  std::string of_host;
+  std::thread([&] { of_host.assign(resident_bytes() / 8 + (100 << 20), 'x'); }).join();
+  EXPECT_THROW(compute(), std::bad_alloc);
+}
+
 TEST_F(MemoryTest, ALargeMergeLeavesRoomForOthers) {
   const uint64_t room = uint64_t{8} << 30;
   AllocationGuard::set_process_limit(resident_bytes() + room);
