@@ -19,6 +19,7 @@ import io.diagon.coordinator.http.TimeoutParameters;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.CurrentUser;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.DanglingIndicesResponse;
 import io.diagon.protocol.cluster.DanglingIndicesServiceGrpc;
@@ -27,6 +28,7 @@ import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.ListDanglingRequest;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
+import io.diagon.protocol.repository.FindUploadsRequest;
 import io.diagon.protocol.repository.OwnerResponse;
 import io.diagon.protocol.repository.RepositoryServiceGrpc;
 import java.time.Duration;
@@ -74,7 +76,7 @@ final class DanglingIndicesEndpoint implements RestEndpoint {
     }
 
     private RestResponse list(RestRequest request) {
-        Listing listing = find(request.get(REPOSITORY, ""), TIMEOUT);
+        Listing listing = find(request.get(REPOSITORY, ""), "", TIMEOUT);
         return RestResponse.object(json -> {
             json.writeObjectPropertyStart("_nodes")
                     .writeNumberProperty("total", listing.nodes())
@@ -162,7 +164,8 @@ final class DanglingIndicesEndpoint implements RestEndpoint {
 
     /** Fails unless all nodes answer: a silent one may have newer metadata, or files that would stay. */
     private Map<String, List<Copy>> findAll(RestRequest request, String repository) {
-        Listing listing = find(repository, request.get(TimeoutParameters.TIMEOUT, TIMEOUT));
+        Listing listing =
+                find(repository, request.variable("index_uuid"), request.get(TimeoutParameters.TIMEOUT, TIMEOUT));
         if (!listing.failures().isEmpty()) {
             throw new SearchException(ErrorCode.NODE_NOT_CONNECTED, "Failed to query nodes " + listing.failures());
         }
@@ -181,7 +184,8 @@ final class DanglingIndicesEndpoint implements RestEndpoint {
         return copies;
     }
 
-    private Listing find(String repository, Duration timeout) {
+    /** @param uuid of the index whose whole definition the caller needs; empty: none */
+    private Listing find(String repository, String uuid, Duration timeout) {
         if (repository.isEmpty()) {
             return askNodes(timeout);
         }
@@ -189,12 +193,19 @@ final class DanglingIndicesEndpoint implements RestEndpoint {
                 .oldestNode(NodeRole.DATA)
                 .orElseThrow(() -> new SearchException(ErrorCode.NODE_NOT_CONNECTED, "no data node"));
         Map<String, List<Copy>> copies = new TreeMap<>();
-        client.call(
+        FindUploadsRequest request = FindUploadsRequest.newBuilder()
+                .setRepository(Snapshots.repository(commands.state(), repository))
+                .setUuid(uuid)
+                .setUser(CurrentUser.name())
+                .build();
+        DanglingIndicesResponse found = commands.state().featureLevel() >= FeatureLevels.VERSION_1_1
+                ? client.call(node, RepositoryServiceGrpc.getFindUploadedIndicesMethod(), request, LISTING_TIMEOUT)
+                : client.call(
                         node,
                         RepositoryServiceGrpc.getListUploadedIndicesMethod(),
-                        Snapshots.repository(commands.state(), repository),
-                        LISTING_TIMEOUT)
-                .getIndicesList()
+                        request.getRepository(),
+                        LISTING_TIMEOUT);
+        found.getIndicesList()
                 .forEach(index -> copies.put(index.getMetadata().getUuid(), List.of(new Copy(node, index))));
         return new Listing(1, List.of(), copies);
     }

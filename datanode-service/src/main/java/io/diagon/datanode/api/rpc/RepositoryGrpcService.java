@@ -13,6 +13,7 @@ import io.diagon.memory.MessageHeap;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.protocol.cluster.DanglingIndicesResponse;
 import io.diagon.protocol.repository.FindSnapshotsRequest;
+import io.diagon.protocol.repository.FindUploadsRequest;
 import io.diagon.protocol.repository.IntegrityResponse;
 import io.diagon.protocol.repository.OwnerResponse;
 import io.diagon.protocol.repository.ReadMetadataRequest;
@@ -143,9 +144,21 @@ public final class RepositoryGrpcService extends RepositoryServiceGrpc.Repositor
 
     @Override
     public void listUploadedIndices(Repository request, StreamObserver<DanglingIndicesResponse> observer) {
-        Calls.answer(observer, () -> {
-            BlobRepository repository = repositories.get(request);
-            return repository.inTurn(() -> UploadedIndices.list(repository, state.get()));
+        answerUploads(
+                observer, FindUploadsRequest.newBuilder().setRepository(request).build(), true);
+    }
+
+    @Override
+    public void findUploadedIndices(FindUploadsRequest request, StreamObserver<DanglingIndicesResponse> observer) {
+        answerUploads(observer, request, !request.getUuid().isEmpty());
+    }
+
+    private void answerUploads(
+            StreamObserver<DanglingIndicesResponse> observer, FindUploadsRequest request, boolean isWhole) {
+        Calls.answerLater(observer, breaker, request, request.getUser(), memory -> {
+            BlobRepository repository = repositories.get(request.getRepository());
+            return CompletableFuture.completedFuture(repository.inTurn(
+                    () -> UploadedIndices.list(repository, state.get(), request.getUuid(), isWhole, memory::add)));
         });
     }
 }

@@ -16,7 +16,6 @@ import io.diagon.protocol.snapshot.Repository;
 import io.diagon.protocol.snapshot.Snapshot;
 import io.diagon.settings.RepositorySettings;
 import io.diagon.storage.BlobStore;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -330,16 +329,15 @@ public final class BlobRepository {
     }
 
     static byte[] encode(MessageLite message, boolean compresses) throws IOException {
-        ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+        HeapGuard.awaitRoom(2L * message.getSerializedSize());
+        ByteString.Output bytes = ByteString.newOutput(); // grows without a copy
         bytes.write(FileFormat.REPOSITORY.written() << 1 | (compresses ? 1 : 0));
         try (OutputStream out = compresses ? new GZIPOutputStream(bytes) : bytes) {
             message.writeTo(out);
         }
-        byte[] content = bytes.toByteArray();
-        return ByteBuffer.allocate(content.length + Integer.BYTES)
-                .put(content)
-                .putInt(DurableFiles.checksum(ByteBuffer.wrap(content)))
-                .array();
+        ByteBuffer blob = ByteBuffer.allocate(bytes.size() + Integer.BYTES);
+        bytes.toByteString().copyTo(blob);
+        return blob.putInt(DurableFiles.checksum(blob.slice(0, bytes.size()))).array();
     }
 
     /** Parses a message without its envelope. */

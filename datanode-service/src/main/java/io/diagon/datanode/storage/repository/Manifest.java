@@ -105,10 +105,17 @@ public record Manifest(String name, ShardManifest content) {
         return isRedefined(content.getIndex(), index, shard);
     }
 
-    /** Keeps only what {@link #lacksDefinition} reads. Otherwise each shard would hold its own old definition. */
+    /**
+     * Keeps only the names and versions of the index, and for shard 0 the settings, which {@link #lacksDefinition}
+     * reads. Otherwise each shard would hold its own old definition.
+     */
     public Manifest withoutDefinition(int shard) {
         IndexMetadata index = content.getIndex();
         IndexMetadata.Builder compared = IndexMetadata.newBuilder()
+                .setName(index.getName())
+                .setUuid(index.getUuid())
+                .setCreationMillis(index.getCreationMillis())
+                .setSettingsVersion(index.getSettingsVersion())
                 .setMappingVersion(index.getMappingVersion())
                 .setAliasesVersion(index.getAliasesVersion())
                 .putAllSettings(shard == 0 ? index.getSettingsMap() : Map.of());

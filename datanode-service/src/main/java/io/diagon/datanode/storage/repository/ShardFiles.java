@@ -9,6 +9,9 @@ import io.diagon.engine.ViewTransfer;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.files.DurableFiles;
+import io.diagon.memory.MemoryAccount;
+import io.diagon.memory.MessageHeap;
+import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.repository.ShardManifest;
 import io.diagon.protocol.view.BlobLocation;
 import io.diagon.protocol.view.ShardView;
@@ -151,13 +154,30 @@ public final class ShardFiles {
         if (name.isEmpty()) {
             return Manifest.NONE;
         }
-        ViewFile file = Manifest.file(name);
-        String blob = file.getLocation().getBlob();
         return Manifest.inTurn(name, () -> {
-            byte[] bytes =
-                    read(blob, file.getLocation().getOffset(), file.getBytes()).toByteArray();
-            return repository.call(blob, _ -> parse(name, bytes));
+            byte[] bytes = readManifest(name);
+            return repository.call(Manifest.blobOf(name), _ -> parse(name, bytes));
         });
+    }
+
+    /** Reads the manifest again for the whole definition of its index, and pays for it first. */
+    IndexMetadata definition(Manifest manifest, MemoryAccount memory) {
+        String name = manifest.name();
+        return Manifest.inTurn(name, () -> {
+            byte[] bytes = readManifest(name);
+            return repository.call(
+                    Manifest.blobOf(name),
+                    _ -> decode(name, bytes, encoded -> {
+                        memory.add(MessageHeap.of(ShardManifest.getDescriptor(), encoded), "<index_metadata>");
+                        return ShardManifest.parseFrom(encoded).getIndex();
+                    }));
+        });
+    }
+
+    private byte[] readManifest(String name) {
+        ViewFile file = Manifest.file(name);
+        return read(file.getLocation().getBlob(), file.getLocation().getOffset(), file.getBytes())
+                .toByteArray();
     }
 
     /**
@@ -166,16 +186,25 @@ public final class ShardFiles {
      * @param bytes of {@link Manifest#file}
      * @throws IOException if they are damaged
      */
-    public synchronized Manifest parse(String name, byte[] bytes) throws IOException {
+    public Manifest parse(String name, byte[] bytes) throws IOException {
+        return decode(
+                name,
+                bytes,
+                encoded -> located(name, ShardManifest.parseFrom(encoded)).withoutDefinition(0));
+    }
+
+    private synchronized <T> T decode(String name, byte[] bytes, BlobRepository.Decoder<T> decoder) throws IOException {
         int length = bytes.length - Integer.BYTES;
         if (length < 0 || ByteBuffer.wrap(bytes).getInt(length) != length) {
             throw new IOException("length of the manifest does not match");
         }
-        return located(name, BlobRepository.decode(name, Arrays.copyOf(bytes, length), ShardManifest::parseFrom))
-                .withoutDefinition(0);
+        return BlobRepository.decode(name, Arrays.copyOf(bytes, length), decoder);
     }
 
-    /** The manifest at the end of a listed blob; empty if it is damaged or gone. Fails if the repository does. */
+    /**
+     * The manifest at the end of a listed blob, without the definition and the settings of its index. Empty if it is
+     * damaged or gone. Fails if the repository does.
+     */
     Optional<Manifest> manifest(BlobStore.Blob blob) {
         long end = blob.bytes() - Integer.BYTES;
         try {
@@ -188,10 +217,13 @@ public final class ShardFiles {
                 return Optional.empty();
             }
             String name = Manifest.name(blob.name(), end - length, length);
-            byte[] bytes = read(blob.name(), end - length, length).toByteArray();
-            return Optional.of(located(name, BlobRepository.decode(name, bytes, ShardManifest::parseFrom)));
-        } catch (IOException damaged) {
-            return Optional.empty();
+            return Manifest.inTurn(name, () -> {
+                try {
+                    return Optional.of(parse(name, readManifest(name)).withoutDefinition(1));
+                } catch (IOException damaged) {
+                    return Optional.empty();
+                }
+            });
         } catch (SearchException failure) {
             if (failure.getCause() instanceof NoSuchFileException) {
                 return Optional.empty();

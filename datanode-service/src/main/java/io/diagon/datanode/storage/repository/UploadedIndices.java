@@ -6,6 +6,8 @@ import io.diagon.cluster.ShardKey;
 import io.diagon.cluster.Uploads;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.HeapGuard;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.DanglingIndicesResponse;
 import io.diagon.protocol.cluster.InSyncCopies;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -47,8 +49,13 @@ public final class UploadedIndices {
     /**
      * The indices that the state lacks, without deleted ones. Each shard is idle, with its newest intact manifest. A
      * shard without one does not start.
+     *
+     * @param uuid of the only index to list; empty: all
+     * @param isWhole false: an index has only its names and versions
+     * @param memory pays for the definitions; thread-safe
      */
-    public static DanglingIndicesResponse list(BlobRepository repository, ClusterState state) {
+    public static DanglingIndicesResponse list(
+            BlobRepository repository, ClusterState state, String uuid, boolean isWhole, MemoryAccount memory) {
         Set<String> deleted = UploadSweep.tombstones(repository);
         if (!repository.ownership().describe().hasRefusal()) {
             deleted.addAll(state.snapshots().getTombstonesMap().keySet());
@@ -56,23 +63,32 @@ public final class UploadedIndices {
         UploadedIndices indices = new UploadedIndices(repository);
         DanglingIndicesResponse.Builder response = DanglingIndicesResponse.newBuilder();
         indices
-                .find(name -> state.indexByUuid(name.shard().indexUuid()).isEmpty()
+                .find(name -> (uuid.isEmpty() || uuid.equals(name.shard().indexUuid()))
+                        && state.indexByUuid(name.shard().indexUuid()).isEmpty()
                         && !deleted.contains(name.shard().indexUuid()))
                 .values()
                 .stream()
-                .gather(Gatherers.mapConcurrent(PARALLEL_READS, indices::dangling))
+                .gather(Gatherers.mapConcurrent(
+                        PARALLEL_READS, shards -> isWhole ? indices.dangling(shards, memory) : indices.header(shards)))
                 .flatMap(Optional::stream)
                 .forEach(response::addIndices);
         return response.build();
     }
 
-    private Optional<DanglingIndicesResponse.Index> dangling(Map<Integer, List<Listed>> shards) {
+    private Optional<DanglingIndicesResponse.Index> header(Map<Integer, List<Listed>> shards) {
+        return withNewestDefinition(newestIntact(shards))
+                .map(manifest -> DanglingIndicesResponse.Index.newBuilder()
+                        .setMetadata(manifest.content().getIndex())
+                        .build());
+    }
+
+    private Optional<DanglingIndicesResponse.Index> dangling(Map<Integer, List<Listed>> shards, MemoryAccount memory) {
         Map<Integer, Manifest> manifests = newestIntact(shards);
         int level = manifests.values().stream()
                 .mapToInt(manifest -> manifest.content().getFeatureLevel())
                 .max()
                 .orElse(0);
-        return definition(manifests, shards).map(index -> {
+        return definition(manifests, shards, memory).map(index -> {
             for (int shard = 0; shard < index.getPrimaryTermsCount(); shard++) {
                 Manifest manifest = manifests.get(shard);
                 InSyncCopies.Builder inSync = index.addInSyncBuilder();
@@ -183,8 +199,8 @@ public final class UploadedIndices {
 
     private IndexMetadata advanced(IndexMetadata known, Map<Integer, List<Listed>> shards) {
         Map<Integer, Manifest> manifests = newestIntact(shards);
-        IndexMetadata.Builder index =
-                definition(manifests, shards).orElseGet(() -> distrusted(known, _ -> false).toBuilder());
+        IndexMetadata.Builder index = definition(manifests, shards, (bytes, _) -> HeapGuard.awaitRoom(bytes))
+                .orElseGet(() -> distrusted(known, _ -> false).toBuilder());
         shards.forEach((shard, listed) -> {
             Manifest manifest = manifests.get(shard);
             ShardUpload upload = manifest == null
@@ -269,14 +285,20 @@ public final class UploadedIndices {
         return manifests;
     }
 
+    private static Optional<Manifest> withNewestDefinition(Map<Integer, Manifest> manifests) {
+        return manifests.values().stream()
+                .max(Comparator.comparing(
+                        manifest -> manifest.content().getIndex(),
+                        Comparator.comparingLong(IndexMetadata::getMappingVersion)
+                                .thenComparingLong(IndexMetadata::getSettingsVersion)
+                                .thenComparingLong(IndexMetadata::getAliasesVersion)));
+    }
+
     /** The newest definition, with terms; empty if there is no manifest. */
     private Optional<IndexMetadata.Builder> definition(
-            Map<Integer, Manifest> manifests, Map<Integer, List<Listed>> shards) {
-        return manifests.values().stream()
-                .map(manifest -> manifest.content().getIndex())
-                .max(Comparator.comparingLong(IndexMetadata::getMappingVersion)
-                        .thenComparingLong(IndexMetadata::getSettingsVersion)
-                        .thenComparingLong(IndexMetadata::getAliasesVersion))
+            Map<Integer, Manifest> manifests, Map<Integer, List<Listed>> shards, MemoryAccount memory) {
+        return withNewestDefinition(manifests)
+                .map(manifest -> repository.files().definition(manifest, memory))
                 .map(newest -> {
                     IndexMetadata.Builder index =
                             newest.toBuilder().putSettings(IndexSettings.REPOSITORY.name(), repository.name());
