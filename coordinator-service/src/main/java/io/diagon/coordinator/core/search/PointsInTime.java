@@ -286,7 +286,9 @@ public final class PointsInTime {
         return client.send(
                         node,
                         ShardSearchServiceGrpc.getScrollPositionMethod(),
-                        request.setReaderId(first.getReaderId()).build(),
+                        request.setReaderId(first.getReaderId())
+                                .setUser(CurrentUser.name())
+                                .build(),
                         TIMEOUT)
                 .then(response -> {
                     try {

@@ -78,7 +78,7 @@ final class Calls {
                         observer.onCompleted();
                     }
                 } finally {
-                    release(memory, call);
+                    release(memory.bytes(), memory::close, call);
                 }
             });
         } catch (Throwable e) {
@@ -91,11 +91,11 @@ final class Calls {
      * A response waits in network buffers until the coordinator reads it. gRPC cancels the context of the call when it
      * is sent.
      */
-    private static void release(ResponseMemory memory, Context call) {
-        if (memory.bytes() < MIN_WAITING_BYTES) {
-            memory.close();
+    static void release(long bytes, Runnable close, Context call) {
+        if (bytes < MIN_WAITING_BYTES) {
+            close.run();
         } else {
-            call.addListener(_ -> memory.close(), Runnable::run);
+            call.addListener(_ -> close.run(), Runnable::run);
         }
     }
 

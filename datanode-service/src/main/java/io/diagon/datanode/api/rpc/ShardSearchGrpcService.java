@@ -149,13 +149,15 @@ public final class ShardSearchGrpcService extends ShardSearchServiceGrpc.ShardSe
 
     @Override
     public void scrollPosition(ScrollPositionRequest request, StreamObserver<ScrollPositionResponse> observer) {
-        Calls.answer(observer, () -> {
+        Calls.answerLater(observer, breaker, request, request.getUser(), memory -> {
+            ByteString position =
+                    request.hasPosition() ? request.getPosition() : readers.scrollPosition(request.getReaderId());
+            memory.add(position.size(), "<scroll_position>"); // before the change, so a refusal skips no page
             if (request.hasPosition()) {
-                readers.setScrollPosition(request.getReaderId(), request.getPosition());
+                readers.setScrollPosition(request.getReaderId(), position);
             }
-            return ScrollPositionResponse.newBuilder()
-                    .setPosition(readers.scrollPosition(request.getReaderId()))
-                    .build();
+            return CompletableFuture.completedFuture(
+                    ScrollPositionResponse.newBuilder().setPosition(position).build());
         });
     }
 }

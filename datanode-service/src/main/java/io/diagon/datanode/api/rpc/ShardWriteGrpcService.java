@@ -53,7 +53,8 @@ public final class ShardWriteGrpcService extends ShardWriteServiceGrpc.ShardWrit
 
     @Override
     public void bulk(NodeBulkRequest request, StreamObserver<NodeBulkResponse> observer) {
-        try (RequestMemory memory = breaker.open(request.getUser())) {
+        RequestMemory memory = breaker.open(request.getUser());
+        try {
             Calls.answer(observer, () -> {
                 NodeBulkResponse.Builder response =
                         NodeBulkResponse.newBuilder().addAllShards(write(request, memory));
@@ -62,6 +63,8 @@ public final class ShardWriteGrpcService extends ShardWriteServiceGrpc.ShardWrit
                         .setStateVersion(known.version())
                         .build();
             });
+        } finally {
+            Calls.release(memory.bytes(), memory::close, Context.current());
         }
     }
 
