@@ -3,6 +3,8 @@
 #include <map>
 #include <random>
 
+#include "base/error.h"
+#include "query/scorers/disjunction.h"
 #include "query/scorers/score_windows.h"
 
 #include "suite.h"
@@ -97,6 +99,13 @@ TEST_F(ScoreWindowsTest, CanHoldAllDocumentsOfAWindow) {
   for (uint32_t doc = 0; doc < 2 * kBatch; ++doc) all[doc] = 1;
   compare({all, all, all}, kBatch, 2 * kBatch, 0, 1);
   compare({all, all, all}, kBatch, 2 * kBatch, 3, 3);
+}
+
+TEST_F(ScoreWindowsTest, NoDisjunctionHasMoreClausesThanAWindowCounts) {
+  const Scores one{{1, 1}};
+  std::vector<std::unique_ptr<Scorer>> clauses(SparseScoreWindow::kMaxClauses + 1);
+  for (auto& clause : clauses) clause = std::make_unique<ListScorer>(one);
+  EXPECT_THROW(DisjunctionScorer(std::move(clauses), 1, 2), Error);
 }
 
 }  // namespace
