@@ -15,6 +15,7 @@ import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.shard.AnalyzeRequest;
 import io.diagon.protocol.shard.AnalyzeResponse;
 import io.diagon.protocol.shard.EngineStats;
+import io.diagon.protocol.shard.IndexSortField;
 import io.diagon.protocol.shard.ShardConfig;
 import io.diagon.protocol.view.ShardView;
 import io.diagon.protocol.write.GetRequest;
@@ -37,6 +38,8 @@ import org.jspecify.annotations.Nullable;
 public final class OnDemandEngine implements ShardEngine {
     /** The shards of an index share their parsed settings. */
     private static final Interner<IndexMapping> MAPPINGS = Interners.newWeakInterner();
+
+    private static final Interner<IndexSortField> SORT_FIELDS = Interners.newWeakInterner();
 
     private final Function<ShardConfig, ShardEngine> opener;
     /**
@@ -66,6 +69,10 @@ public final class OnDemandEngine implements ShardEngine {
     private static ShardConfig shared(ShardConfig config) {
         return config.toBuilder()
                 .setMapping(MAPPINGS.intern(config.getMapping()))
+                .clearIndexSort()
+                .addAllIndexSort(config.getIndexSortList().stream()
+                        .map(SORT_FIELDS::intern)
+                        .toList())
                 .build();
     }
 
