@@ -26,15 +26,19 @@ import org.jspecify.annotations.Nullable;
  */
 final class Formula {
     private static final int MAX_LENGTH = 1000;
-    /** The parser looks ahead to the end of each parenthesis. */
-    private static final int MAX_PARENTHESES = 32;
+    /**
+     * The parser looks ahead to the end of each parenthesis, and keeps up to 10 KB for each token that it passes. So a
+     * token counts once, and once more for each open parenthesis. A distance on a sphere has about 300.
+     */
+    private static final int MAX_LOOKAHEAD = 600;
 
     /** The pattern of {@code doc['field']} and {@code doc.name}. The member {@code empty} of a map is not a key. */
     static final String FIELD =
             "doc (?: \\[(?<quote>['\"]) (?<field>[\\w.@-]+) \\k<quote>] | \\.(?!empty\\b)(?<name>\\w+) )";
 
-    /** Lacks {@code ?:}, which promotes only static types. */
-    private static final Pattern TOKEN = Pattern.compile("\\G\\s*(?:" + FIELD + """
+    /** Lacks {@code ?:}, which promotes only static types, and chains of signs, which are the most costly to parse. */
+    private static final Pattern TOKEN =
+            Pattern.compile("\\G\\s*+(?!(?:[-+!]\\s*){3})(?:" + FIELD + """
               \\.(?<member>value|lat|lon)\\b
         | params \\.(?!empty\\b)(?<parameter>\\w+)
         | (?<score>_score\\b)
@@ -67,8 +71,7 @@ final class Formula {
         if (!script.getLang().equals("painless")
                 || !script.getField().isEmpty()
                 || DocumentScript.WITH_ARGUMENTS.contains(script.getContext())
-                || script.getSource().length() > MAX_LENGTH
-                || script.getSource().chars().filter(letter -> letter == '(').count() > MAX_PARENTHESES) {
+                || script.getSource().length() > MAX_LENGTH) {
             return null;
         }
         boolean isFilter = script.getContext() == Script.Context.FILTER;
@@ -79,10 +82,15 @@ final class Formula {
         StringBuilder expression = new StringBuilder("(");
         List<Input> inputs = new ArrayList<>();
         Matcher token = TOKEN.matcher(source);
+        int depth = 0;
+        int lookahead = 0;
         for (int at = 0; at < source.length(); at = token.end()) {
-            if (!token.find() || (token.group("condition") != null && !isFilter)) {
+            lookahead += 1 + depth;
+            if (lookahead > MAX_LOOKAHEAD || !token.find() || (token.group("condition") != null && !isFilter)) {
                 return null;
             }
+            depth = Math.max(
+                    0, depth + (token.group().endsWith("(") ? 1 : token.group().endsWith(")") ? -1 : 0));
             String variable = " v" + inputs.size();
             String member = token.group("member");
             String parameter = token.group("parameter");

@@ -10,10 +10,14 @@ import io.diagon.protocol.script.Script;
 import io.diagon.protocol.worker.ScriptCall;
 import io.diagon.protocol.worker.ScriptColumn;
 import io.diagon.script.Scripts;
+import io.diagon.script.sandbox.Sandbox;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
+import java.util.Map;
 import java.util.Random;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -131,6 +135,26 @@ class FormulaTest {
                     : 0;
         }
         assertThat(formulas).isGreaterThan(12);
+    }
+
+    /** The data node compiles formulas in its own heap. The parser keeps about a sixth of what it allocates. */
+    @ParameterizedTest
+    @CsvSource({"(, -+, 0", "(, _score-, 1", "Math.abs(, -+, 0", "-(, _score*-, 1", "(_score+, (1)-, 1"})
+    void noFormulaTakesMuchHeapToCompile(String open, String repeated, String last) {
+        for (int depth : new int[] {0, 1, 4, 12, 30}) {
+            IntStream.iterate(450, count -> count > 0, count -> count - 1)
+                    .mapToObj(count -> Script.newBuilder()
+                            .setLang("painless")
+                            .setSource(open.repeat(depth) + repeated.repeat(count) + last + ")".repeat(depth))
+                            .build())
+                    .flatMap(script -> Stream.ofNullable(Formula.of(SCRIPTS, script, Map.of())))
+                    .findFirst()
+                    .ifPresent(longest -> {
+                        long before = Sandbox.allocatedBytes();
+                        longest.tryRun(BLOCK, new double[BLOCK.size()]);
+                        assertThat(Sandbox.allocatedBytes() - before).isLessThan(64 << 20);
+                    });
+        }
     }
 
     @ParameterizedTest
