@@ -506,6 +506,8 @@ void DocumentParser::parse(const Schema& schema, std::string_view id, std::strin
   if (error) {
     throw Error(ErrorCode::kMapperParsing, std::string("failed to parse: ") + simdjson::error_message(error));
   }
+  if (!parser_.is_portable() && !options.acknowledged)
+    throw Error(ErrorCode::kMapperParsing, "failed to parse: a comment or a number is malformed");
   if (!document.is_object()) throw Error(ErrorCode::kMapperParsing, "failed to parse: a document has to be an object");
   const ObjectDef* root = schema.object("");
   if (!root->enabled) return;

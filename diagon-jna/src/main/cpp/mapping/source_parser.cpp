@@ -70,11 +70,26 @@ void append_in_range(std::string_view number, std::string& out) {
     out += "e0";
 }
 
+// Whether all digits of a number are where JSON has them.
+bool is_json_number(std::string_view number) {
+  if (number.starts_with('-')) number.remove_prefix(1);
+  auto is_digit = [&](size_t at) { return at < number.size() && number[at] >= '0' && number[at] <= '9'; };
+  const size_t point = number.find('.');
+  return is_digit(0) && !(number[0] == '0' && is_digit(1)) && (point == std::string_view::npos || is_digit(point + 1));
+}
+
+bool is_portable_lexeme(std::string_view lexeme) {
+  if (begins_number(lexeme[0])) return is_json_number(lexeme);
+  if (lexeme.starts_with("//") && lexeme.find('\r') < lexeme.size() - 1) return false;
+  return lexeme[0] != '/' || simdjson::validate_utf8(lexeme.data(), lexeme.size());
+}
+
 // The result has as many numbers as the original, in the same order.
-std::string to_strict_json(std::string_view json) {
+std::string to_strict_json(std::string_view json, bool& is_portable) {
   std::string strict;
   for (size_t at = 0; at < json.size();) {
     std::string_view lexeme = next_lexeme(json, at);
+    is_portable &= is_portable_lexeme(lexeme);
     if (lexeme[0] == '"')
       append_paired(lexeme, strict);
     else if (begins_number(lexeme[0]))
@@ -91,12 +106,13 @@ std::string to_strict_json(std::string_view json) {
 
 simdjson::simdjson_result<SourceParser::Json> SourceParser::parse(std::string_view source) {
   spellings_.clear();
+  is_portable_ = true;
   padded_.reserve(source.size() + simdjson::SIMDJSON_PADDING);
   padded_.assign(source);
   auto parsed = parser_.parse(padded_.data(), padded_.size(), false);
   // The rewrite costs a pass and a copy, so it runs only after simdjson rejects the source.
   if (parsed.error() && parsed.error() != simdjson::MEMALLOC) {
-    const std::string strict = to_strict_json(source);
+    const std::string strict = to_strict_json(source, is_portable_);
     parsed = parser_.parse(strict.data(), strict.size());
   }
   if (parsed.error() == simdjson::MEMALLOC) {  // callers take an error for a malformed source

@@ -18,6 +18,10 @@ class SourceParser {
   // The result is valid until the next call, also if that one fails. A later use would read any memory.
   simdjson::simdjson_result<Json> parse(std::string_view source);
 
+  // Whether clients read the last document as this parser does. Responses have its bytes as they are. False for a
+  // comment that is not UTF-8 or that a carriage return would end, and for a malformed number out of range.
+  bool is_portable() const noexcept { return is_portable_; }
+
   // A string without its quotes, a number as the document spells it, or else the JSON of a value of the last document.
   std::string text(const Json& value) const;
 
@@ -28,6 +32,7 @@ class SourceParser {
   simdjson::dom::parser parser_;
   std::string padded_;
   Json root_;
+  bool is_portable_ = true;
   // Of all numbers, by ascending position. Filled at the first need.
   mutable std::vector<std::pair<Identity, std::string_view>> spellings_;
 };

@@ -70,6 +70,16 @@ class OddSourceTest extends SharedClusterTest {
         assertThat(rest.text("GET", "/odd/_source/1", "")).startsWith("{\"a\":1}");
     }
 
+    /** A client ends a comment at a carriage return, and would take the rest for members of the response. */
+    @Test
+    void aSourceThatAClientReadsDifferently() {
+        create("{\"dynamic\": false}");
+        for (String source : List.of("{//\r}},{\"_id\":\"forged\"\n}", "{\"a\": 01e999}", "{\"a\": -1.e999}")) {
+            assertBadRequest("PUT", "/odd/_doc/1", source, "mapper_parsing_exception");
+        }
+        rest.put("/odd/_doc/1", "{// a\r\n\"a\": -0.1e999}");
+    }
+
     @Test
     void aDottedNameThatSkipsANestedObject() {
         create("{\"properties\": {\"a\": {\"type\": \"nested\", \"properties\": {\"b\": {\"type\": \"nested\"}}}}}");
