@@ -459,7 +459,17 @@ void ParsedDocuments::clear() noexcept {
   bytes_.clear();
 }
 
-void ParsedDocuments::free_builder() noexcept { builder_ = nullptr; }
+void ParsedDocuments::free_builder() noexcept {
+  builder_ = nullptr;
+  // A refused document may have grown the arrays. A short array is copied, and a nearly full one stays.
+  auto shrink = [](auto& array) {
+    if (array.capacity() / 4 > array.size() + (1 << 16)) array.shrink_to_fit();
+  };
+  shrink(values_);
+  shrink(nested_);
+  shrink(tokens_);
+  shrink(bytes_);
+}
 
 size_t ParsedDocuments::memory_bytes() const noexcept {
   return values_.capacity() * sizeof(Value) + nested_.capacity() * sizeof(Nested) + tokens_.capacity() * sizeof(Token) +

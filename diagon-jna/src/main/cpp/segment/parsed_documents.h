@@ -55,7 +55,8 @@ class ParsedDocuments {
   // before, a text that cannot be analyzed does not fail it: the field is listed in _ignored.
   bool add(const Schema& schema, StoredDocument& document, const ParseOptions& options, v1::IndexMapping& missing);
   void clear() noexcept;
-  // Frees the working memory of add(), which memory_bytes() leaves out. It may be far larger than the documents.
+  // Frees the working memory of add(), which memory_bytes() leaves out, and the room of refused documents. Both may be
+  // far larger than the documents.
   void free_builder() noexcept;
 
   size_t size() const noexcept { return documents_.size(); }

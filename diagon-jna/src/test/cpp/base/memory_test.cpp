@@ -523,6 +523,22 @@ TEST_F(MemoryTest, APreparedBatchHoldsOnlyWhatItCounts) {
   EXPECT_LT(malloc_bytes(), before + native_memory::total() + (1 << 20));
 }
 
+TEST_F(MemoryTest, APreparedBatchKeepsNoRoomOfARefusedDocument) {
+  TemporaryDirectory directory;
+  v1::ShardConfig config;
+  auto* field = config.mutable_mapping()->add_properties();
+  field->set_name("n");
+  field->set_type(v1::LONG);
+  Shard shard(directory.path(), config);
+  std::string source = R"({"n":[)";
+  for (int i = 0; i < 500'000; ++i) source += "1,";
+
+  const auto prepared = shard.prepare(batch_of(source + R"("no number"]})"));
+
+  ASSERT_EQ(prepared->documents().size(), 0u);
+  EXPECT_LT(prepared->documents().memory_bytes(), 1u << 20);
+}
+
 #endif
 
 }  // namespace
