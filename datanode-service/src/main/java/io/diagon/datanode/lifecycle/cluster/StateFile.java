@@ -1,5 +1,6 @@
 package io.diagon.datanode.lifecycle.cluster;
 
+import com.google.protobuf.CodedOutputStream;
 import io.diagon.cluster.ClusterState;
 import io.diagon.files.DurableFiles;
 import io.diagon.protocol.cluster.WatchStateResponse;
@@ -67,13 +68,14 @@ public final class StateFile {
     public void write(ClusterState state) {
         WatchStateResponse update = state.updateFor(room > 0 ? written.clusterUuid() : "", written.version())
                 .build();
-        byte[] content = update.toByteArray();
-        byte[] record = ByteBuffer.allocate(2 * Integer.BYTES + content.length)
-                .putInt(content.length)
-                .putInt(DurableFiles.checksum(ByteBuffer.wrap(content)))
-                .put(content)
-                .array();
+        int length = update.getSerializedSize();
+        byte[] record = new byte[2 * Integer.BYTES + length];
         try {
+            update.writeTo(CodedOutputStream.newInstance(record, 2 * Integer.BYTES, length));
+            ByteBuffer.wrap(record)
+                    .putInt(length)
+                    .putInt(DurableFiles.checksum(
+                            ByteBuffer.wrap(record, 2 * Integer.BYTES, length).slice()));
             if (update.hasState()) {
                 DurableFiles.replace(file, record);
                 room = record.length;
