@@ -34,14 +34,19 @@ void Rescorer::rescore(std::vector<ScoreDoc>& hits) const {
     auto scorer = query_->scorer(s);
     while (at != end && at->doc - base < max_doc) {
       uint32_t count = 0;
-      for (auto hit = at; hit != end && hit->doc - base < max_doc && count < kBatch; ++hit)
-        docs[count++] = hit->doc - base;
-      auto batch = at + count;
+      auto batch = at;
+      // A bucket may have a document twice, and a scorer takes each one once.
+      for (; batch != end && batch->doc - base < max_doc; ++batch) {
+        if (count > 0 && docs[count - 1] == batch->doc - base) continue;
+        if (count == kBatch) break;
+        docs[count++] = batch->doc - base;
+      }
       scores.fill(0);
       count = scorer == nullptr ? 0 : scorer->apply(Occur::kMust, docs.data(), scores.data(), count);
       for (uint32_t i = 0; at != batch; ++at) {
+        i += i < count && docs[i] < at->doc - base;
         if (i < count && docs[i] == at->doc - base)
-          at->score = combine(at->score, static_cast<float>(scores[i++]));
+          at->score = combine(at->score, static_cast<float>(scores[i]));
         else
           at->score *= spec_.query_weight();
       }

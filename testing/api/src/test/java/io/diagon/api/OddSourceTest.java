@@ -149,6 +149,20 @@ class OddSourceTest extends SharedClusterTest {
                 .anySatisfy(bucket -> assertThat(bucket.at("/h/hits/hits")).hasSize(1));
     }
 
+    /** The clock went back a minute after midnight. So the first and the last time share a day, and the second not. */
+    @Test
+    void aDocumentThatIsTwiceInABucketIsRescoredAlike() {
+        create("{\"properties\": {\"d\": {\"type\": \"date\"}}}");
+        rest.put("/odd/_doc/1?refresh", "{\"d\": [1162087200000, 1162089030000, 1162090800000], \"t\": \"quick fox\"}");
+
+        assertThat(rest.search("odd", """
+            {"rescore": {"query": {"rescore_query": {"match_phrase": {"t": "quick fox"}}}},
+             "aggs": {"d": {"date_histogram": {"field": "d", "calendar_interval": "day", "time_zone": "America/St_Johns"},
+               "aggs": {"h": {"top_hits": {}}}}}}""").at("/aggregations").findValues("_score"))
+                .hasSize(3)
+                .allMatch(score -> score.asDouble() > 1);
+    }
+
     @Test
     void bucketsOfVariableWidthJoinOverAnInfiniteDistance() {
         rest.put("/far", """
