@@ -161,6 +161,10 @@ class SamlTest extends SecureClusterTest {
                                 "</KeyInfo>",
                                 "<RetrievalMethod><Transforms><Transform Algorithm=\"a\"/>"
                                         + "</Transforms></RetrievalMethod></KeyInfo>"));
+        String typed = """
+            <a xmlns:i="http://www.w3.org/2001/XMLSchema-instance" xmlns:s="http://www.w3.org/2001/XMLSchema" \
+            i:type="s:anyType">""";
+        attacks.put("with nested types", signedWith("</AttributeValue>", typed.repeat(3) + "</a>".repeat(3) + "$0"));
         attacks.replaceAll((_, assertion) -> response(assertion));
         attacks.put("with a DOCTYPE", "<!DOCTYPE a SYSTEM \"file:///dev/null\">" + response(valid));
         attacks.put("deep", response("<a>".repeat(10_000) + "</a>".repeat(10_000)));

@@ -23,11 +23,13 @@ final class SamlAssertion extends SamlResponse {
 
     /**
      * The library would process these before it has checked a signature. Transforms and long lists of keys take any
-     * time, and the padding of RSA 1.5 reveals the plain text (Bleichenbacher, 1998).
+     * time, and the padding of RSA 1.5 reveals the plain text (Bleichenbacher, 1998). The schema validates a text again
+     * for each element with a type around it. A client without a login should not end the worker so easily.
      */
     private static final String UNSAFE = """
         //ds:RetrievalMethod/* | //xenc:CipherReference
         | /descendant::ds:RetrievalMethod[3] | /descendant::xenc:EncryptedKey[5]
+        | //*[@*[local-name() = 'type']][ancestor::*[@*[local-name() = 'type']][2]]
         | //*[local-name() = 'KeyInfoReference'] | //xenc:EncryptionMethod[contains(@Algorithm, 'rsa-1_5')]""";
 
     private SamlAssertion(Saml2Settings settings, String recipient, String response) {

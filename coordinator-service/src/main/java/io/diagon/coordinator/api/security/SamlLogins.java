@@ -7,17 +7,21 @@ import io.diagon.coordinator.core.access.Privileges;
 import io.diagon.coordinator.core.access.resources.SamlSettings;
 import io.diagon.coordinator.core.access.resources.SecurityStore;
 import io.diagon.coordinator.core.access.resources.UsedAssertions;
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.worker.NodeProcesses;
 import io.diagon.error.SearchException;
 import java.time.Instant;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The steps of a SAML login in OpenSearch Dashboards: a challenge sends the browser to the provider, and Dashboards
- * exchanges the provider's response for a token. Anybody can ask for both, so they share one thread. Thread-safe.
+ * exchanges the provider's response for a token. Anybody can ask for both, so they share one thread, and a worker
+ * reads the XML. Thread-safe.
  */
 public final class SamlLogins implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SamlLogins.class);
@@ -31,12 +35,19 @@ public final class SamlLogins implements AutoCloseable {
 
     record Session(Identity user, String token) {}
 
+    /** @param expiryMillis of the assertion, since the epoch */
+    record Verified(String realm, String user, String token, String assertionId, long expiryMillis) {}
+
     private final Authenticator authenticator;
     private final SecurityStore store;
     private final LoginQueue queue = new LoginQueue("saml", 1);
+    private final Function<Exchange, Verified> verification;
     private @Nullable SamlProvider provider;
 
-    public SamlLogins(Authenticator authenticator, SecurityStore store) {
+    public SamlLogins(
+            Authenticator authenticator, SecurityStore store, NodeProcesses processes, ClusterStateWatcher watcher) {
+        this.verification =
+                processes.guestCheck("saml", Exchange.class, Verified.class, watcher::current, this::verify);
         this.authenticator = authenticator;
         this.store = store;
     }
@@ -66,18 +77,32 @@ public final class SamlLogins implements AutoCloseable {
     }
 
     private Session exchange(Exchange request) {
-        SamlProvider current = provider();
-        SamlAssertion assertion = current.verify(request.response, request.requestId, request.endpoint);
-        SamlTokens tokens = new SamlTokens(current.settings, store.current());
-        String user = tokens.user(assertion);
-        String token = tokens.create(assertion);
+        Verified verified = verification.apply(request);
         store.change(known -> UsedAssertions.add(
                 known,
-                Passwords.sha256(assertion.getAssertionId()),
-                Passwords.sha256(user),
-                assertion.expiry(),
+                Passwords.sha256(verified.assertionId),
+                Passwords.sha256(verified.user),
+                Instant.ofEpochMilli(verified.expiryMillis),
                 Instant.now()));
-        return new Session(Identity.of(current.settings.realm(), user, Privileges.of(Set.of())), token);
+        return new Session(Identity.of(verified.realm, verified.user, Privileges.of(Set.of())), verified.token);
+    }
+
+    private Verified verify(Exchange request) {
+        SamlProvider current = provider();
+        try {
+            SamlAssertion assertion = current.verify(request.response, request.requestId, request.endpoint);
+            SamlTokens tokens = new SamlTokens(current.settings, store.current());
+            return new Verified(
+                    current.settings.realm(),
+                    tokens.user(assertion),
+                    tokens.create(assertion),
+                    assertion.getAssertionId(),
+                    assertion.expiry().toEpochMilli());
+        } catch (SearchException known) {
+            throw known;
+        } catch (RuntimeException refused) { // a worker would pass it on as an internal error
+            throw SearchException.invalid(String.valueOf(refused.getMessage()));
+        }
     }
 
     /** Where the browser ends the user's session at the provider; null: nowhere. May block. */

@@ -48,6 +48,10 @@ public final class NodeProcesses implements AutoCloseable {
     private static final String JOBS = "\njobs";
     /** A job may wait for a snapshot or a merge. */
     private static final Duration JOB_TIME = Duration.ofDays(31);
+    /** All clients without a login are one owner too. */
+    private static final String GUESTS = "\nguests";
+    /** Includes the start of a worker. */
+    private static final Duration GUEST_TIME = Duration.ofMinutes(1);
 
     private final @Nullable Supervisor supervisor;
     private final @Nullable FrontClient front;
@@ -96,11 +100,28 @@ public final class NodeProcesses implements AutoCloseable {
      */
     public <Q, A> Function<Q, A> job(
             String name, Class<Q> type, Class<A> resultType, Supplier<ClusterState> state, Function<Q, A> work) {
+        return inWorker(JOBS, JOB_TIME, name, type, resultType, state, work);
+    }
+
+    /** The same for a check of input from a client without a login. It must change nothing. */
+    public <Q, A> Function<Q, A> guestCheck(
+            String name, Class<Q> type, Class<A> resultType, Supplier<ClusterState> state, Function<Q, A> work) {
+        return inWorker(GUESTS, GUEST_TIME, name, type, resultType, state, work);
+    }
+
+    private <Q, A> Function<Q, A> inWorker(
+            String owner,
+            Duration limit,
+            String name,
+            Class<Q> type,
+            Class<A> resultType,
+            Supplier<ClusterState> state,
+            Function<Q, A> work) {
         handlers.put(name, json -> work.apply(MessageJson.read(json, type)));
         if (supervisor == null) {
             return work;
         }
-        return object -> supervisor.call(new WorkerCall(JOBS, System.nanoTime(), JOB_TIME), socket -> {
+        return object -> supervisor.call(new WorkerCall(owner, System.nanoTime(), limit), socket -> {
             socket.send(ForwardedRequest.newBuilder()
                     .setJob(message(name, object))
                     .setState(state.get().watchRequest())
