@@ -255,6 +255,12 @@ class SamlTest extends SecureClusterTest {
         } finally {
             server.stop(0);
         }
+
+        // A new worker verifies with the metadata that the front has kept.
+        assertThat(WorkerVisibilityTest.workers()).isNotEmpty().allMatch(ProcessHandle::destroyForcibly);
+        assertThat(name(logIn(exchange(
+                        response(signedWith("SessionIndex", "SessionNotOnOrAfter=\"2400-01-01T00:00:00Z\" $0"))))))
+                .isEqualTo("ann@example.com");
     }
 
     @Test

@@ -178,7 +178,7 @@ class WorkerVisibilityTest extends SecureClusterTest {
         ADMIN.ok("POST", task + "/_cancel?wait_for_completion=true", "");
     }
 
-    private static List<ProcessHandle> workers() {
+    static List<ProcessHandle> workers() {
         String threads = ADMIN.send("GET", "/_nodes/_local/hot_threads?interval=1ms&snapshots=1", "")
                 .body();
         return Pattern.compile("Worker process .(\\d+)")

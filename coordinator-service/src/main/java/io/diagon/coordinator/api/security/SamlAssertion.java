@@ -23,8 +23,8 @@ final class SamlAssertion extends SamlResponse {
 
     /**
      * The library would process these before it has checked a signature. Transforms and long lists of keys take any
-     * time, and the padding of RSA 1.5 reveals the plain text (Bleichenbacher, 1998). The schema validates a text again
-     * for each element with a type around it. A client without a login should not end the worker so easily.
+     * time, and the padding of RSA 1.5 reveals the plain text (Bleichenbacher, 1998). The schema validates a text once
+     * for each enclosing element that names a type, so at most two of these may be nested.
      */
     private static final String UNSAFE = """
         //ds:RetrievalMethod/* | //xenc:CipherReference

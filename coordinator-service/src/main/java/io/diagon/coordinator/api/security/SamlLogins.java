@@ -10,6 +10,7 @@ import io.diagon.coordinator.core.access.resources.UsedAssertions;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.worker.NodeProcesses;
 import io.diagon.error.SearchException;
+import java.io.IOException;
 import java.time.Instant;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /**
  * The steps of a SAML login in OpenSearch Dashboards: a challenge sends the browser to the provider, and Dashboards
  * exchanges the provider's response for a token. Anybody can ask for both, so they share one thread, and a worker
- * reads the XML. Thread-safe.
+ * reads the XML if the coordinator has one. Thread-safe.
  */
 public final class SamlLogins implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SamlLogins.class);
@@ -35,19 +36,21 @@ public final class SamlLogins implements AutoCloseable {
 
     record Session(Identity user, String token) {}
 
+    /** @param metadataXml of the front, which keeps it while its source fails. A new worker has none */
+    record Check(Exchange request, String metadataXml) {}
+
     /** @param expiryMillis of the assertion, since the epoch */
     record Verified(String realm, String user, String token, String assertionId, long expiryMillis) {}
 
     private final Authenticator authenticator;
     private final SecurityStore store;
     private final LoginQueue queue = new LoginQueue("saml", 1);
-    private final Function<Exchange, Verified> verification;
+    private final Function<Check, Verified> verification;
     private @Nullable SamlProvider provider;
 
     public SamlLogins(
             Authenticator authenticator, SecurityStore store, NodeProcesses processes, ClusterStateWatcher watcher) {
-        this.verification =
-                processes.guestCheck("saml", Exchange.class, Verified.class, watcher::current, this::verify);
+        this.verification = processes.guestCheck("saml", Check.class, Verified.class, watcher::current, this::verify);
         this.authenticator = authenticator;
         this.store = store;
     }
@@ -77,7 +80,7 @@ public final class SamlLogins implements AutoCloseable {
     }
 
     private Session exchange(Exchange request) {
-        Verified verified = verification.apply(request);
+        Verified verified = verification.apply(new Check(request, provider().metadataXml()));
         store.change(known -> UsedAssertions.add(
                 known,
                 Passwords.sha256(verified.assertionId),
@@ -87,10 +90,12 @@ public final class SamlLogins implements AutoCloseable {
         return new Session(Identity.of(verified.realm, verified.user, Privileges.of(Set.of())), verified.token);
     }
 
-    private Verified verify(Exchange request) {
+    private Verified verify(Check check) {
+        Exchange request = check.request;
         SamlProvider current = provider();
         try {
-            SamlAssertion assertion = current.verify(request.response, request.requestId, request.endpoint);
+            SamlAssertion assertion =
+                    current.verify(check.metadataXml, request.response, request.requestId, request.endpoint);
             SamlTokens tokens = new SamlTokens(current.settings, store.current());
             return new Verified(
                     current.settings.realm(),
@@ -100,7 +105,7 @@ public final class SamlLogins implements AutoCloseable {
                     assertion.expiry().toEpochMilli());
         } catch (SearchException known) {
             throw known;
-        } catch (RuntimeException refused) { // a worker would pass it on as an internal error
+        } catch (IOException | RuntimeException refused) { // a worker would pass it on as an internal error
             throw SearchException.invalid(String.valueOf(refused.getMessage()));
         }
     }

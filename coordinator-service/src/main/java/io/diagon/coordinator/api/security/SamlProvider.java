@@ -66,6 +66,7 @@ final class SamlProvider {
     private final @Nullable URL metadataUrl;
     private final DefaultResourceRetriever http;
     private @Nullable Saml2Settings metadata;
+    private String metadataXml = "";
     private long nextFetch = System.nanoTime();
 
     // The library reuses the parsers of decrypted assertions. Each would keep all names that it has ever read.
@@ -99,7 +100,7 @@ final class SamlProvider {
                     TrustedServers.tls(
                             settings.get("idp.pemtrustedcas_filepath"), settings.get("idp.pemtrustedcas_content")));
             if (metadataUrl == null) {
-                metadata = parse(fetch());
+                load();
             }
         } catch (IOException | GeneralSecurityException | RuntimeException invalid) {
             throw SearchException.invalid("the saml authenticator is invalid: " + invalid);
@@ -132,12 +133,12 @@ final class SamlProvider {
      * @param endpoint where Dashboards has received the response. The caller has no login, so it cannot name another
      *     service
      */
-    SamlAssertion verify(String response, String requestId, String endpoint) {
+    SamlAssertion verify(String metadataXml, String response, String requestId, String endpoint) throws IOException {
         String recipient = (endpoint.isEmpty() ? consumer : consumer.resolve(endpoint)).toString();
         if (!List.of(consumer.toString(), consumer + "/idpinitiated").contains(recipient)) {
             throw new IllegalArgumentException("acsEndpoint does not belong to kibana_url [" + recipient + "]");
         }
-        return SamlAssertion.verify(metadata(), recipient, response, requestId.isEmpty() ? null : requestId);
+        return SamlAssertion.verify(parse(metadataXml), recipient, response, requestId.isEmpty() ? null : requestId);
     }
 
     /**
@@ -165,7 +166,7 @@ final class SamlProvider {
     private synchronized Saml2Settings metadata() {
         if (System.nanoTime() - nextFetch >= 0) {
             try {
-                metadata = parse(fetch());
+                load();
             } catch (IOException | RuntimeException failure) {
                 LOG.warn("the SAML metadata cannot be read: {}", failure.toString());
             }
@@ -177,6 +178,18 @@ final class SamlProvider {
                     "the SAML metadata cannot be read; the log of the coordinator says why");
         }
         return metadata;
+    }
+
+    /** The text of the metadata, for a {@link #verify} in another process. */
+    synchronized String metadataXml() {
+        var _ = metadata();
+        return metadataXml;
+    }
+
+    private synchronized void load() throws IOException {
+        String xml = fetch();
+        metadata = parse(xml);
+        metadataXml = xml;
     }
 
     private String fetch() throws IOException {

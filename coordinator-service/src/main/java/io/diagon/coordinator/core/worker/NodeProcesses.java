@@ -50,7 +50,7 @@ public final class NodeProcesses implements AutoCloseable {
     private static final Duration JOB_TIME = Duration.ofDays(31);
     /** All clients without a login are one owner too. */
     private static final String GUESTS = "\nguests";
-    /** Includes the start of a worker. */
+
     private static final Duration GUEST_TIME = Duration.ofMinutes(1);
 
     private final @Nullable Supervisor supervisor;
