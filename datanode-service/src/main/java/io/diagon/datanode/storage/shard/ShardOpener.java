@@ -5,7 +5,6 @@ import io.diagon.datanode.storage.translog.Translog;
 import io.diagon.engine.ShardEngine;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.memory.HeapGuard;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.shard.CorruptionMarker;
 import io.diagon.protocol.shard.ShardRecord;
@@ -86,8 +85,6 @@ final class ShardOpener {
     }
 
     OpenedShard open(IndexMetadata index, boolean createEmpty, ReplicationState.StoredRecord record) {
-        // The limits of the cluster state are sums over all nodes, but an owner can put all its copies on one.
-        HeapGuard.require(0, "<shard>");
         ShardKey key = shard.key();
         store.deleteHeldCommits(key);
         if (record.logged() && !Translog.exists(store.translog(key))) {
