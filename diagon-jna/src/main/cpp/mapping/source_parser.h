@@ -15,7 +15,7 @@ class SourceParser {
  public:
   using Json = simdjson::dom::element;
 
-  // The result is valid until the next call, also if that one fails. A later use would read any memory.
+  // The next call invalidates the result, even if it fails. A later use would read any memory.
   simdjson::simdjson_result<Json> parse(std::string_view source);
 
   // Whether clients read the last document as this parser does. Responses have its bytes as they are. False for a

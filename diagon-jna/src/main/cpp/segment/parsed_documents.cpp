@@ -247,7 +247,7 @@ class ParsedDocuments::Builder final : public FieldSink {
     if (contexts.empty())
       reject_argument("Contexts are mandatory in context enabled completion field [" + field->name + "]");
     for (const std::string& context : contexts) {
-      check_context(context);
+      if (!acknowledged_) check_context(context);
       if (context.size() + term.size() >= kMaxTermBytes) fail_immense_term(*field);
       add_term(*field, document, context + Completion::kContextEnd + term);
     }

@@ -86,8 +86,9 @@ public final class WorkerProcess {
     }
 
     /**
-     * The resident memory of the worker and of the processes that it has started, without mapped files. Their list
-     * reads all processes of the system, so it is renewed once a second, and only after a call. One thread calls this.
+     * The resident memory of the worker and of the processes that it has started, without mapped files. A search
+     * for these reads all processes of the system, so it runs once a second, and not for an idle worker. One thread
+     * calls this.
      */
     long anonymousBytes() {
         long now = System.nanoTime();

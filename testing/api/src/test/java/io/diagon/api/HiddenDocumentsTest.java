@@ -63,7 +63,8 @@ class HiddenDocumentsTest extends SecureClusterTest {
                 """
         'aggs': {'t': {'terms': {'field': 'n', 'size': 1, 'shard_size': 1, 'missing': -30000},
           'aggs': {'p': {'percentiles': {'field': 'sign', 'hdr': {}}}}}}""",
-                "'aggs': {'c': {'composite': {'sources': [{'b': {'terms': {'field': 'bytes'}}}], 'after': {'b': 'YQ'}}}}",
+                """
+        'aggs': {'c': {'composite': {'sources': [{'b': {'terms': {'field': 'bytes'}}}], 'after': {'b': 'YQ'}}}}""",
                 "'aggs': {'s': {'diversified_sampler': {'field': 'many'}}}",
                 """
         'query': {'bool': {'filter': [{'match_phrase': {'m': 'alpha beta'}},

@@ -157,7 +157,8 @@ class OddSourceTest extends SharedClusterTest {
 
         assertThat(rest.search("odd", """
             {"rescore": {"query": {"rescore_query": {"match_phrase": {"t": "quick fox"}}}},
-             "aggs": {"d": {"date_histogram": {"field": "d", "calendar_interval": "day", "time_zone": "America/St_Johns"},
+             "aggs": {"d": {
+               "date_histogram": {"field": "d", "calendar_interval": "day", "time_zone": "America/St_Johns"},
                "aggs": {"h": {"top_hits": {}}}}}}""").at("/aggregations").findValues("_score"))
                 .hasSize(3)
                 .allMatch(score -> score.asDouble() > 1);

@@ -219,7 +219,7 @@ public final class ShardFiles {
             String name = Manifest.name(blob.name(), end - length, length);
             return Manifest.inTurn(name, () -> {
                 try {
-                    return Optional.of(parse(name, readManifest(name)).withoutDefinition(1));
+                    return Optional.of(parse(name, readManifest(name)).withoutDefinition(1)); // without settings
                 } catch (IOException damaged) {
                     return Optional.empty();
                 }

@@ -6,7 +6,6 @@ import io.diagon.cluster.ShardKey;
 import io.diagon.cluster.Uploads;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
-import io.diagon.memory.HeapGuard;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.cluster.DanglingIndicesResponse;
 import io.diagon.protocol.cluster.InSyncCopies;
@@ -199,8 +198,9 @@ public final class UploadedIndices {
 
     private IndexMetadata advanced(IndexMetadata known, Map<Integer, List<Listed>> shards) {
         Map<Integer, Manifest> manifests = newestIntact(shards);
-        IndexMetadata.Builder index = definition(manifests, shards, (bytes, _) -> HeapGuard.awaitRoom(bytes))
-                .orElseGet(() -> distrusted(known, _ -> false).toBuilder());
+        // A scan reads one definition at a time, and must neither fail nor wait under the lock of the manifests.
+        IndexMetadata.Builder index =
+                definition(manifests, shards, (_, _) -> {}).orElseGet(() -> distrusted(known, _ -> false).toBuilder());
         shards.forEach((shard, listed) -> {
             Manifest manifest = manifests.get(shard);
             ShardUpload upload = manifest == null
