@@ -87,10 +87,7 @@ public final class NodeApi {
         ShardRegistry shards = storage.shards();
         this.readers = new OpenReaders(
                 leases,
-                uuid -> state.current()
-                        .indexByUuid(uuid)
-                        .filter(index -> index.getState() != IndexMetadata.State.CLOSED)
-                        .isPresent(),
+                uuid -> state.current().indexByUuid(uuid).isPresent(),
                 limit -> limit.in(state.current().settings(), settings.limits().openReaders()),
                 System::nanoTime,
                 ledger);

@@ -32,19 +32,6 @@ class SearchOptionsTest extends SharedClusterTest {
     }
 
     @Test
-    void aScrollReadsNoClosedIndex() throws Exception {
-        send("PUT", "/closing", "");
-        index("closing", List.of("{}", "{}"));
-        String scroll = json("GET", "/closing/_search?scroll=10m&size=1", "")
-                .get("_scroll_id")
-                .asString();
-
-        send("POST", "/closing/_close", "");
-
-        assertRejected("/_search/scroll/" + scroll, "", "search_context_missing_exception");
-    }
-
-    @Test
     void aScrollEndsWhenItsIndexOpensWithNewAnalyzers() throws Exception {
         send("PUT", "/analyzed", "{\"settings\": {\"analysis.analyzer.default.type\": \"simple\"}}");
         index("analyzed", List.of("{}", "{}"));

@@ -34,9 +34,9 @@ import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 
 /**
- * The readers of scrolls and points in time. A reader ends when it has not been used for its keep-alive time, or when
- * its index is closed or deleted. It outlives the copy that has opened it: it keeps its segments mapped, also after
- * their files are deleted. So a copy may move, reopen or make room for another one. Thread-safe.
+ * The readers of scrolls and points in time. A reader ends when it has not been used for its keep-alive time, or with
+ * its index. It outlives the copy that has opened it: it keeps its segments mapped, also after their files are deleted.
+ * So a copy may move, reopen or make room for another one. Thread-safe.
  */
 public final class OpenReaders {
     /** Enough for 100 running queries of 1,000 shards each. Readers of the same view share their segments. */
@@ -60,7 +60,7 @@ public final class OpenReaders {
     }
 
     private final ReaderLeases leases;
-    private final Predicate<String> isOpenIndex;
+    private final Predicate<String> indexExists;
     private final FairShare requestReaders;
     private final FairShare scrolls;
     private final FairShare pointsInTime;
@@ -73,16 +73,16 @@ public final class OpenReaders {
     private final Map<String, OpenReader> readers = new ConcurrentHashMap<>();
 
     /**
-     * @param isOpenIndex takes the UUID of an index
+     * @param indexExists takes the UUID of an index
      * @param limits returns the current value of a limit
      */
     public OpenReaders(
             ReaderLeases leases,
-            Predicate<String> isOpenIndex,
+            Predicate<String> indexExists,
             ToIntFunction<Setting<Integer>> limits,
             LongSupplier nanoTime,
             Ledger ledger) {
-        this.isOpenIndex = isOpenIndex;
+        this.indexExists = indexExists;
         this.leases = leases;
         this.requestReaders = ledger.share(Ledger.Item.QUERY_READERS, () -> MAX_REQUEST_READERS);
         this.scrolls = ledger.share(Ledger.Item.SCROLLS, () -> limits.applyAsInt(Kind.SCROLL.limit()));
@@ -241,14 +241,14 @@ public final class OpenReaders {
 
     private OpenReader get(String id) {
         OpenReader reader = readers.get(id);
-        if (reader == null || !hasOpenIndex(reader)) {
+        if (reader == null || !hasIndex(reader)) {
             throw SearchException.noSearchContext(id);
         }
         return reader;
     }
 
-    private boolean hasOpenIndex(OpenReader reader) {
-        return isOpenIndex.test(reader.shard.id().getIndexUuid());
+    private boolean hasIndex(OpenReader reader) {
+        return indexExists.test(reader.shard.id().getIndexUuid());
     }
 
     /** Where the next page of a scroll starts. Only its first reader knows this. */
@@ -275,7 +275,7 @@ public final class OpenReaders {
         }
     }
 
-    /** Stores where the scroll continues. Fails if the reader has ended. */
+    /** Stores where the scroll continues. Fails if the reader is closed or its index is deleted. */
     public void setScrollPosition(String id, ByteString position) {
         get(id).moveTo(position);
     }
@@ -334,10 +334,10 @@ public final class OpenReaders {
         }
     }
 
-    /** Closes expired readers and the readers of closed and deleted indices. */
+    /** Closes expired readers and the readers of deleted indices. */
     public void closeExpired() {
         long now = nanoTime.getAsLong();
-        closeIf(reader -> reader.expired(now) || !hasOpenIndex(reader));
+        closeIf(reader -> reader.expired(now) || !hasIndex(reader));
     }
 
     /** Lets the closed copies of readers follow the state. Otherwise each would keep its own version of a mapping. */
