@@ -61,6 +61,8 @@ import org.jspecify.annotations.Nullable;
  * Only a repair writes a blob again, and no blob lists the snapshots. So a crash at any point leaves only blobs that no
  * snapshot uses. A message is stored with a byte before it, and the CRC-32C of both after it. The lowest bit of the
  * byte tells whether the message is compressed, and the others are its version.
+ *
+ * <p>The file has over 400 lines, because all kinds of blobs share the envelope and the errors of one store.
  */
 public final class BlobRepository {
     private static final Pattern DAMAGED_UPLOAD = Pattern.compile("blob \\[(indices/[^]]+)].* is (damaged|missing)");
