@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
+import org.jspecify.annotations.Nullable;
 
 /** A platform thread as Linux sees it. On other systems, its priority does not change. Thread-safe. */
 public final class KernelThread {
@@ -70,11 +71,13 @@ public final class KernelThread {
         lowerPriority(id);
     }
 
-    /** The same for all threads of this process, also for those of the JVM. */
-    public static void lowerPriorityOfProcess() {
+    /** The same for all threads of this process but the spared one, also for those of the JVM. */
+    public static void lowerPriorityOfProcess(@Nullable KernelThread spared) {
         for (int pass = 0; pass < 2; pass++) { // a thread may start another one meanwhile
             for (String id : Objects.requireNonNullElse(new File("/proc/self/task").list(), new String[0])) {
-                lowerPriority(Integer.parseInt(id));
+                if (spared == null || spared.id != Integer.parseInt(id)) {
+                    lowerPriority(Integer.parseInt(id));
+                }
             }
         }
     }

@@ -1,5 +1,6 @@
 package io.diagon.worker;
 
+import com.google.common.base.Suppliers;
 import com.google.common.io.MoreFiles;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.diagon.error.GrpcFailures;
@@ -13,7 +14,12 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadFactory;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,6 +31,9 @@ public final class Worker {
     private static final int MAX_HEADER_BYTES = 1 << 20;
 
     private final Watchdog watchdog;
+    /** Its thread keeps the priority with which the worker has started. */
+    private final Executor loader = Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().name("loader").daemon().factory());
 
     /** Answers the calls. Thread-safe. */
     @FunctionalInterface
@@ -41,7 +50,7 @@ public final class Worker {
     public static Worker start() throws IOException {
         // The shared worker starts at its node's priority. Small requests feel that, but a busy node gets it back soon.
         if (Boolean.getBoolean(QUARANTINE_PROPERTY)) {
-            KernelThread.lowerPriorityOfProcess();
+            KernelThread.lowerPriorityOfProcess(null);
         }
         Worker worker = new Worker(new Watchdog(new StatusFile(socket())));
         Thread input = Thread.ofPlatform().name("worker-input").daemon().start(worker::readInput);
@@ -88,6 +97,25 @@ public final class Worker {
         watchdog.onLowMemory(evict);
     }
 
+    /**
+     * Loads a library at its first use, and at the priority of the worker's start. On a busy node a call gets a tenth
+     * of a core, so it would miss its deadline if it loaded the classes itself.
+     *
+     * @param load must not depend on a user's input. Its failure is ignored, because the calls meet it again
+     * @return starts the load once, and waits for its end or for the cancellation of the task
+     */
+    public Consumer<WorkerTask> lazyLoad(Runnable load) {
+        Supplier<CompletableFuture<Void>> loading = Suppliers.memoize(() -> CompletableFuture.runAsync(load, loader));
+        return task -> {
+            if (!loading.get().isDone()) {
+                CompletableFuture<Void> end = loading.get().exceptionally(_ -> null);
+                task.onCancel(() -> end.complete(null));
+                end.join();
+                task.checkCancelled();
+            }
+        };
+    }
+
     /** Takes calls until the process ends. */
     public void serve(Handler handler) throws IOException {
         serve(Thread.ofPlatform().name("request-", 0).daemon().factory(), handler);
@@ -95,7 +123,8 @@ public final class Worker {
 
     /** @param threads makes platform threads */
     public void serve(ThreadFactory threads, Handler handler) throws IOException {
-        KernelThread.lowerPriorityOfProcess();
+        KernelThread.lowerPriorityOfProcess(
+                CompletableFuture.supplyAsync(KernelThread::current, loader).join());
         try (var _ = FrameSocket.listen(socket(), threads, socket -> {
             while (answer(CallHeader.parseFrom(socket.receive(MAX_HEADER_BYTES)), handler, socket)) {}
             // The node may still send, and reads the failure only afterwards.

@@ -17,11 +17,14 @@ import java.io.UncheckedIOException;
 import java.lang.foreign.Arena;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -41,8 +44,16 @@ class SupervisorTest {
         private static final Queue<Object> KEPT = new ConcurrentLinkedQueue<>();
 
         public static void main(String[] args) throws IOException {
-            Worker.start().serve((task, socket) -> {
+            Worker worker = Worker.start();
+            List<String> niceOfLoads = new CopyOnWriteArrayList<>();
+            Consumer<WorkerTask> load = worker.lazyLoad(() -> niceOfLoads.add(niceOf("thread-self")));
+            worker.serve((task, socket) -> {
                 String work = socket.receive(100).toStringUtf8();
+                if (work.equals("load")) {
+                    load.accept(task);
+                    socket.send(ByteString.copyFromUtf8(niceOfLoads + " " + niceOf("thread-self")));
+                    return;
+                }
                 socket.send(ByteString.EMPTY);
                 run(work, task);
                 socket.send(ByteString.copyFromUtf8("" + ProcessHandle.current().pid()));
@@ -173,13 +184,26 @@ class SupervisorTest {
         assertThatThrownBy(results.getLast()::join).hasMessageContaining("the worker has ended");
     }
 
+    private static String niceOf(String process) {
+        return Repository.read(Path.of("/proc", process, "stat")).split(" ")[18];
+    }
+
+    @Test
+    void aLibraryLoadsOnceAtThePriorityOfTheNodeAndCallsRunBelowIt() {
+        for (int call = 0; call < 2; call++) {
+            String priorities = supervisor.call(callOf("sender", LONG), socket -> {
+                socket.send(ByteString.copyFromUtf8("load"));
+                return socket.receive(100).toStringUtf8();
+            });
+
+            assertThat(priorities).isEqualTo("[" + niceOf("self") + "] 10");
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"native", "child"})
     void memoryOutsideTheHeapEndsTheWorkerBeforeTheContainer(String work) {
         long pid = pidOf("sender");
-        assertThat(Repository.read(Path.of("/proc/" + pid + "/stat")).split(" ")[18])
-                .as("nice")
-                .isEqualTo("10");
         long before = MemoryProbe.anonymousBytes(ProcessHandle.current().pid()) + MemoryProbe.anonymousBytes(pid);
         supervisor.limitMemory(before * 7 / 2); // the new memory alone is most of it
         WorkerCall call = callOf("sender", LONG);

@@ -11,6 +11,7 @@ import io.diagon.protocol.text.TextResponse;
 import io.diagon.protocol.text.Tokens;
 import io.diagon.protocol.worker.AnalyzerDefinition;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -64,6 +65,16 @@ public final class LuceneAnalysis {
             updateable()
                     .forEach(name -> analyzers.put(
                             AnalyzerName.newBuilder().setName(name).build(), reloaded.get(name)));
+        }
+    }
+
+    /** Loads the classes that all analyzers need, which takes about a second of CPU. */
+    public static void load() {
+        try {
+            var _ = new LuceneAnalysis(AnalyzerDefinition.getDefaultInstance())
+                    .describe(AnalyzerName.newBuilder().setName("standard").build());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -19,9 +19,11 @@ import io.diagon.script.Scripts;
 import io.diagon.script.sandbox.SandboxThread;
 import io.diagon.script.shard.ShardScripts;
 import io.diagon.worker.Worker;
+import io.diagon.worker.WorkerTask;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -41,13 +43,23 @@ public final class TextService {
         Worker worker = Worker.start();
         TextService service = new TextService();
         worker.onLowMemory(service.analyzers::clear);
+        Consumer<WorkerTask> loadLucene = worker.lazyLoad(LuceneAnalysis::load);
         worker.serve(SandboxThread.factory("request-", 0), (task, socket) -> {
             TextWork work = TextWork.parseFrom(socket.receive(Integer.MAX_VALUE));
             if (work.hasScriptsOfShard()) {
                 new SearchScripts(task, socket, service.scriptsOf(work.getScriptsOfShard())).serve();
+            } else if (usesLucene(work)) {
+                loadLucene.accept(task);
             }
             socket.send(service.answer(work).toByteString());
         });
+    }
+
+    private static boolean usesLucene(TextWork work) {
+        return work.hasBuild()
+                || (work.hasText()
+                        && !work.getText().hasDate()
+                        && !work.getText().hasMatch());
     }
 
     /** The caller passes the calls of one request to the result, and then gets the statistics with {@link #answer}. */
