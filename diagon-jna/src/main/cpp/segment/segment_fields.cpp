@@ -79,7 +79,7 @@ const T* SegmentFields::find(const Fields<T>& fields, std::string_view name) con
   if (found == fields.names.end() || *found != name) return nullptr;
   auto open = [&] {
     const uint64_t before = thread_allocated_bytes();
-    auto opened = std::make_unique<Opened<T>>(*file_, name, max_doc_);
+    auto opened = std::make_unique<Opened<T>>(*file_, *found, max_doc_);
     opened->held.set(thread_allocated_bytes() - before);
     return opened;
   };
@@ -87,9 +87,9 @@ const T* SegmentFields::find(const Fields<T>& fields, std::string_view name) con
 }
 
 void SegmentFields::verify() const {
-  for (std::string_view name : inverted_.names) inverted(name)->verify();
-  for (std::string_view name : columns_.names) stored_column(name);
-  for (std::string_view name : vectors_.names) vectors(name)->need_index();
+  for (std::string_view name : inverted_.names) InvertedReader(*file_, name, max_doc_).verify();
+  for (std::string_view name : columns_.names) const Column opened(*file_, name, max_doc_);
+  for (std::string_view name : vectors_.names) VectorField(*file_, name, max_doc_).need_index();
 }
 
 const InvertedReader* SegmentFields::inverted(std::string_view field) const { return find(inverted_, field); }

@@ -26,7 +26,7 @@ class SegmentFields {
   SegmentFields() = default;  // there are no documents
   SegmentFields(std::shared_ptr<const SectionFile> file, uint32_t max_doc);
 
-  // Opens all fields, and checks what their readers check at their first use.
+  // Checks what the readers of all fields check at their first use. None stays open, because no request pays for it.
   void verify() const;
 
   uint32_t max_doc() const noexcept { return max_doc_; }

@@ -60,7 +60,7 @@ VectorField::VectorField(const SectionFile& file, std::string_view field, uint32
   entries_ = Graph::entries_of(count_);
 }
 
-void VectorField::corrupt() const { throw Error(ErrorCode::kCorruptIndex, "vectors are damaged [" + name_ + "]"); }
+void VectorField::corrupt() const { fail_corrupt("vectors are damaged [" + std::string(name_) + "]"); }
 
 void VectorField::need_index() const {
   code_bytes_.read();

@@ -24,8 +24,8 @@ namespace diagon {
 //   links    u32, see Graph. Missing if there are few vectors, because reading all codes is then as fast
 class VectorField {
  public:
-  // The file must outlive this. Fails with kCorruptIndex if the sections do not fit together. Reading vectors, codes or
-  // the graph may throw what Section::need throws.
+  // The file and the name must outlive this. Fails with kCorruptIndex if the sections do not fit together. Reading
+  // vectors, codes or the graph may throw what Section::need throws.
   VectorField(const SectionFile& file, std::string_view field, uint32_t max_doc);
 
   const VectorType& type() const noexcept { return type_; }
@@ -55,7 +55,7 @@ class VectorField {
  private:
   [[noreturn]] void corrupt() const;
 
-  std::string name_;
+  std::string_view name_;
   uint32_t max_doc_, count_ = 0;
   VectorType type_;
   std::span<const uint32_t> docs_;
