@@ -13,6 +13,7 @@
 #include <utility>
 
 #include "base/cancellation.h"
+#include "base/clock.h"
 #include "base/group_memory.h"
 #include "base/scheduler.h"
 
@@ -138,7 +139,7 @@ bool AllocationGuard::reclaim(uint64_t wanted) noexcept { return is_guarded && o
 void AllocationGuard::check_revoked() {
   if (!group_memory.is_open() || !is_in_request()) return;
   thread_local int64_t next_nanos = 0;
-  if (const int64_t now = EventLoop::coarse_nanos(); now >= next_nanos) {
+  if (const int64_t now = coarse_nanos(); now >= next_nanos) {
     next_nanos = now + kWatchNanos;
     const uint64_t most = with_reserve(process_limit.load(std::memory_order_relaxed));
     auto fits = [most] { return most == 0 || anonymous_bytes() <= most; };

@@ -1,11 +1,10 @@
 #pragma once
 
-#include <time.h>
-
 #include <cstddef>
 #include <cstdint>
 #include <mutex>
 
+#include "base/clock.h"
 #include "base/error.h"
 
 namespace diagon {
@@ -38,13 +37,6 @@ class EventLoop {
     if (mutex.try_lock()) return {mutex, std::adopt_lock};
     leave();
     return std::unique_lock(mutex);
-  }
-
-  // A monotonic time with the resolution of the kernel's tick.
-  static int64_t coarse_nanos() noexcept {
-    timespec now{};
-    ::clock_gettime(CLOCK_MONOTONIC_COARSE, &now);
-    return now.tv_sec * 1'000'000'000 + now.tv_nsec;
   }
 
  private:

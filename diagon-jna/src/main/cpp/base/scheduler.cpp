@@ -1,8 +1,9 @@
 #include "base/scheduler.h"
 
-#include <ctime>
+#include <cstdint>
 #include <optional>
 
+#include "base/clock.h"
 #include "base/depth_guard.h"
 
 namespace diagon::scheduler {
@@ -11,7 +12,7 @@ namespace {
 diagon_group_source group_source = nullptr;
 diagon_await_turn turn_source = nullptr;
 thread_local std::optional<diagon_group> adopted;
-thread_local long last_turn_nanos = -1;
+thread_local int64_t last_turn_nanos = -1;
 
 }  // namespace
 
@@ -29,11 +30,10 @@ diagon_group group() noexcept {
 
 bool await_turn() noexcept {
   if (turn_source == nullptr) return true;
-  timespec now{};
-  ::clock_gettime(CLOCK_MONOTONIC_COARSE, &now);  // changes with each tick of the kernel
-  if (now.tv_nsec == last_turn_nanos || adopted || !DepthGuard::is_shallow()) return true;
+  const int64_t now = coarse_nanos();
+  if (now == last_turn_nanos || adopted || !DepthGuard::is_shallow()) return true;
   if (turn_source() == 0) return false;
-  last_turn_nanos = now.tv_nsec;
+  last_turn_nanos = now;
   return true;
 }
 

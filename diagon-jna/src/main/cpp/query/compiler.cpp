@@ -59,10 +59,6 @@ WeightPtr compile(const v1::Query& query, const QueryContext& context, bool scor
   return Compiler(context, scores).compile(query, 1);
 }
 
-void check_clause_count(size_t count, uint32_t limit) {
-  if (count > limit) throw Error(ErrorCode::kTooManyClauses, "maxClauseCount is set to " + std::to_string(limit));
-}
-
 WeightPtr compile_aggregation_filter(const v1::Query& query, const QueryContext& context) {
   try {
     return Compiler(context, false).compile_filter(query, Compiler::Boosts::kKeep);

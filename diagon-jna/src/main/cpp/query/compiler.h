@@ -51,8 +51,6 @@ using WeightPtr = std::unique_ptr<Weight>;
 
 // The default of Compiler::max_clauses.
 inline constexpr uint32_t kMaxClauses = 1024;
-// Throws kTooManyClauses above the limit.
-void check_clause_count(size_t count, uint32_t limit);
 inline constexpr int kMaxDepth = 100;
 
 // Compiles one query tree into weights. Each query type has a compile_ function in clauses/.
@@ -86,10 +84,8 @@ class Compiler {
 
   const QueryContext& context() const noexcept { return context_; }
   const Snapshot& snapshot() const noexcept { return context_.snapshot; }
-  // Scorers count the matching clauses of a document in 16 bits.
   uint32_t max_clauses() const noexcept {
-    return context_.rules->has_max_clauses() ? std::min<uint32_t>(context_.rules->max_clauses(), UINT16_MAX)
-                                             : kMaxClauses;
+    return context_.rules->has_max_clauses() ? std::min(context_.rules->max_clauses(), kMaxScoredClauses) : kMaxClauses;
   }
   bool scores() const noexcept { return scores_; }
   QueryVisitor* visitor() const noexcept { return visitor_; }

@@ -10,6 +10,7 @@
 #include "base/assertions.h"
 #include "base/bit_set.h"
 #include "base/cancellation.h"
+#include "base/error.h"
 #include "query/work.h"
 #include "segment/segment_reader.h"
 
@@ -24,6 +25,14 @@ inline constexpr uint32_t kBatch = 4096;
 
 inline bool is_batch(const uint32_t* docs, uint32_t count) noexcept {
   return count <= kBatch && is_strictly_ascending({docs, count});
+}
+
+// Scorers count the matching clauses of a document in 16 bits. With more, a window would write beyond its list.
+inline constexpr uint32_t kMaxScoredClauses = UINT16_MAX;
+
+// Throws kTooManyClauses above the limit.
+inline void check_clause_count(size_t count, uint32_t limit) {
+  if (count > limit) throw Error(ErrorCode::kTooManyClauses, "maxClauseCount is set to " + std::to_string(limit));
 }
 
 // The least cost of a scorer that runs scripts. Scorers around it add up costs, so they have at least this cost too.

@@ -33,7 +33,7 @@ Hole hole_for(const FieldDef& field, std::string_view text) {
 bool is_space(char c) { return c == ' ' || c == '\n' || c == '\t' || c == '\r'; }
 
 // Finds the values of a source by a scan of its own, because the JSON parser does not tell where they are. A wrong
-// guess only leaves a value uncut. The scan does not know the end of a comment, so it gives up at the first one.
+// guess only leaves a value uncut. The scan does not know the end of a comment, so a source with one stays whole.
 class SourceCutter {
  public:
   SourceCutter(std::string_view source, std::span<const ColumnValue> values, std::string& shape, std::string& record)

@@ -459,7 +459,7 @@ void ParsedDocuments::clear() noexcept {
   bytes_.clear();
 }
 
-void ParsedDocuments::free_builder() noexcept {
+void ParsedDocuments::free_scratch() noexcept {
   builder_ = nullptr;
   // A refused document may have grown the arrays. A short array is copied, and a nearly full one stays.
   auto shrink = [](auto& array) {

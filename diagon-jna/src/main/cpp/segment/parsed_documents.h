@@ -57,7 +57,7 @@ class ParsedDocuments {
   void clear() noexcept;
   // Frees the working memory of add(), which memory_bytes() leaves out, and the room of refused documents. Both may be
   // far larger than the documents.
-  void free_builder() noexcept;
+  void free_scratch() noexcept;
 
   size_t size() const noexcept { return documents_.size(); }
   size_t memory_bytes() const noexcept;

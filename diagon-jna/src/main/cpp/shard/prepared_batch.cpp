@@ -87,7 +87,7 @@ PreparedBatch::PreparedBatch(std::shared_ptr<const Schema> schema, v1::WriteBatc
       missing.Clear();
     }
   }
-  documents_.free_builder();
+  documents_.free_scratch();
   memory_.set(source_bytes + documents_.memory_bytes());
 }
 

@@ -103,7 +103,7 @@ TEST_F(ScoreWindowsTest, CanHoldAllDocumentsOfAWindow) {
 
 TEST_F(ScoreWindowsTest, NoDisjunctionHasMoreClausesThanAWindowCounts) {
   const Scores one{{1, 1}};
-  std::vector<std::unique_ptr<Scorer>> clauses(SparseScoreWindow::kMaxClauses + 1);
+  std::vector<std::unique_ptr<Scorer>> clauses(kMaxScoredClauses + 1);
   for (auto& clause : clauses) clause = std::make_unique<ListScorer>(one);
   EXPECT_THROW(DisjunctionScorer(std::move(clauses), 1, 2), Error);
 }

@@ -74,7 +74,7 @@ WeightPtr dis_max_weight(Compiler& compiler, std::vector<WeightPtr> clauses, flo
 }
 
 WeightPtr compile_dis_max(Compiler& compiler, const v1::DisMaxQuery& query, float boost) {
-  check_clause_count(static_cast<size_t>(query.queries_size()), UINT16_MAX);  // scorers count matches in 16 bits
+  check_clause_count(static_cast<size_t>(query.queries_size()), kMaxScoredClauses);
   std::vector<WeightPtr> clauses;
   for (const auto& clause : query.queries()) clauses.push_back(compiler.compile(clause, boost, compiler.scores()));
   return dis_max_weight(compiler, std::move(clauses), query.tie_breaker());

@@ -4,7 +4,6 @@
 #include <array>
 #include <bit>
 
-#include "base/error.h"
 #include "postings/kernels.h"
 #include "query/scorers/batch.h"
 #include "query/scorers/clause_plan.h"
@@ -26,8 +25,7 @@ constexpr uint64_t kRareShare = 512;
 DisjunctionScorer::DisjunctionScorer(std::vector<std::unique_ptr<Scorer>> clauses, uint32_t minimum_should_match,
                                      uint32_t max_doc)
     : clauses_(std::move(clauses)), minimum_should_match_(minimum_should_match), max_doc_(max_doc) {
-  if (constexpr size_t kMost = SparseScoreWindow::kMaxClauses; clauses_.size() > kMost)
-    throw Error(ErrorCode::kTooManyClauses, "maxClauseCount is set to " + std::to_string(kMost));
+  check_clause_count(clauses_.size(), kMaxScoredClauses);
   for (auto& clause : clauses_) {
     cost_ += clause->cost();
     by_max_score_.push_back({0, clause.get()});

@@ -29,7 +29,7 @@ namespace diagon {
 // without pruning.
 class DisjunctionScorer final : public Scorer {
  public:
-  // Throws kTooManyClauses above SparseScoreWindow::kMaxClauses.
+  // Throws kTooManyClauses above kMaxScoredClauses.
   DisjunctionScorer(std::vector<std::unique_ptr<Scorer>> clauses, uint32_t minimum_should_match, uint32_t max_doc);
 
   uint32_t advance(uint32_t target) override;

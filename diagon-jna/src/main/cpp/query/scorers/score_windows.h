@@ -69,9 +69,6 @@ class DenseScoreWindow {
 // match, and sorts it after most of them are dropped.
 class SparseScoreWindow {
  public:
-  // Of one window. With more, the count of a document would wrap, and add() would write beyond its list.
-  static constexpr uint32_t kMaxClauses = UINT16_MAX;
-
   SparseScoreWindow() : sums_(kBatch, 0.0), matches_(kBatch, 0) {}
 
   // Starts the window [from, to), at most kBatch documents.
