@@ -1,5 +1,6 @@
 package io.diagon.coordinator.http;
 
+import static io.diagon.coordinator.http.RequestHeads.LARGE_HEAD_BYTES;
 import static io.diagon.error.SearchException.invalid;
 
 import io.diagon.error.ErrorCode;
@@ -23,6 +24,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.handler.codec.http.TooLongHttpHeaderException;
 import io.netty.util.ReferenceCountUtil;
 import java.net.SocketTimeoutException;
 import java.util.ArrayDeque;
@@ -45,8 +47,6 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
 
     private static final long MIN_BYTES_PER_SECOND = 1 << 10;
 
-    /** The decoder never shrinks its buffer, so a connection ends after a head that takes more heap. */
-    private static final int LARGE_HEAD_BYTES = 12 << 10;
     /** The limit of connections bounds requests up to this size, so they need not contend for the breaker. */
     private static final int UNPAID_BYTES = 4 << 10;
     /** The heap of a decoded header, besides its text. */
@@ -111,7 +111,7 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
         headBytes = connections.heads().count(ctx.channel());
         connections.opened(this);
         ctx.channel().closeFuture().addListener(_ -> {
-            dropQueue();
+            release();
             connections.closed(this);
         });
     }
@@ -252,6 +252,9 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
         try {
             if (isOfUser && !isCounted) {
                 throw tooManyRequests();
+            }
+            if (request.decoderResult().cause() instanceof TooLongHttpHeaderException tooLong) {
+                throw invalid(String.valueOf(tooLong.getMessage()));
             }
             if (request.decoderResult().isFailure()) {
                 throw invalid("the request line is not valid");
@@ -533,13 +536,15 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
                 || seconds > limits.budget().timeLimit().toSeconds();
     }
 
-    @Override
-    public void channelInactive(ChannelHandlerContext ctx) {
+    /** Runs within the close. Netty calls {@code channelInactive} only after the reads of all other connections. */
+    private void release() {
+        dropQueue();
         CompletableFuture<RestSecurity.Login> login = loggingIn;
         if (login != null) {
             login.cancel(false); // nothing counts the head any more, so nothing may hold it
         }
         Incoming current = incoming;
+        incoming = null;
         if (current != null && current.isStreamed()) {
             reject(current, CancelReason.DISCONNECT.toException());
         } else if (current != null && !isProcessing) {
@@ -549,7 +554,6 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
             processed.abandon();
             Objects.requireNonNull(scope).abandon();
         }
-        ctx.fireChannelInactive();
     }
 
     @Override

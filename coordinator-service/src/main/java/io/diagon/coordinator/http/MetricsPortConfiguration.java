@@ -10,11 +10,15 @@ import io.netty.channel.ChannelPromise;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.SequencedSet;
+import java.util.concurrent.Semaphore;
+import org.springframework.boot.actuate.autoconfigure.endpoint.web.WebEndpointProperties;
 import org.springframework.boot.actuate.autoconfigure.web.ManagementContextConfiguration;
 import org.springframework.boot.actuate.autoconfigure.web.ManagementContextType;
 import org.springframework.boot.reactor.netty.NettyReactiveWebServerFactory;
 import org.springframework.boot.web.server.WebServerFactoryCustomizer;
 import org.springframework.context.annotation.Bean;
+import org.springframework.http.HttpStatus;
+import org.springframework.web.server.WebFilter;
 
 /**
  * Limits the memory of the separate port of probes and metrics. It has no logins, so a connection serves one request.
@@ -22,6 +26,7 @@ import org.springframework.context.annotation.Bean;
 @ManagementContextConfiguration(value = ManagementContextType.CHILD, proxyBeanMethods = false)
 class MetricsPortConfiguration {
     private static final int MAX_CONNECTIONS = 256;
+    private static final int MAX_SCRAPES = 8;
     /** Spring keeps the last 64 media types that it has parsed, each with forty times its bytes. */
     private static final int MAX_HEAD_BYTES = 4 << 10;
 
@@ -31,15 +36,36 @@ class MetricsPortConfiguration {
     WebServerFactoryCustomizer<NettyReactiveWebServerFactory> metricsServer() {
         RequestHeads heads = new RequestHeads(RequestHeads.DEFAULT_LIMIT);
         UnsentResponses unsent = new UnsentResponses(UnsentResponses.DEFAULT_LIMIT);
-        return factory -> factory.addServerCustomizers(server -> server.maxKeepAliveRequests(1)
-                .httpRequestDecoder(
-                        limits -> limits.maxHeaderSize(MAX_HEAD_BYTES).maxInitialLineLength(MAX_HEAD_BYTES))
-                .idleTimeout(Duration.ofSeconds(10))
-                .doOnChannelInit((_, channel, _) -> {
-                    heads.count(channel);
-                    channel.pipeline().addFirst(countingIn(unsent));
-                    admit(channel);
-                }));
+        return factory -> factory.addServerCustomizers(
+                server -> server.maxKeepAliveRequests(1)
+                        .httpRequestDecoder(
+                                limits -> limits.maxHeaderSize(MAX_HEAD_BYTES).maxInitialLineLength(MAX_HEAD_BYTES))
+                        .idleTimeout(Duration.ofSeconds(10))
+                        .doOnChannelInit((_, channel, _) -> {
+                            heads.count(channel);
+                            channel.pipeline().addFirst(countingIn(unsent));
+                            admit(channel);
+                        }),
+                LimitedHeaders::useIn);
+    }
+
+    /**
+     * A scrape waits for a thread of Reactor, also after its connection has closed. Probes need those threads too, so
+     * scrapes may take only a few.
+     */
+    @Bean
+    WebFilter scrapeLimit(WebEndpointProperties endpoints) {
+        Semaphore scrapes = new Semaphore(MAX_SCRAPES);
+        return (exchange, chain) -> {
+            if (exchange.getRequest().getPath().value().startsWith(endpoints.getBasePath() + "/health")) {
+                return chain.filter(exchange);
+            }
+            if (scrapes.tryAcquire()) {
+                return chain.filter(exchange).doFinally(_ -> scrapes.release());
+            }
+            exchange.getResponse().setStatusCode(HttpStatus.SERVICE_UNAVAILABLE);
+            return exchange.getResponse().setComplete();
+        };
     }
 
     private static ChannelHandler countingIn(UnsentResponses unsent) {

@@ -13,8 +13,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Limits the request lines and headers that have arrived without a login. Anybody can send them, and the HTTP decoder
- * keeps them on the heap. Above the limit, the connection with the most bytes is closed, so ordinary requests still get
- * in. Thread-safe.
+ * keeps them on the heap. A long line that no user pays for, such as the size of a chunk, counts until its connection
+ * ends. Above the limit, the connection with the most bytes is closed, so ordinary requests still get in. Thread-safe.
  */
 final class RequestHeads {
     /**
@@ -22,6 +22,9 @@ final class RequestHeads {
      * heap.
      */
     static final long DEFAULT_LIMIT = Runtime.getRuntime().maxMemory() / 200;
+
+    /** The decoder never shrinks its buffer, so a connection ends after a head that takes more heap. */
+    static final int LARGE_HEAD_BYTES = 12 << 10;
 
     /** Spaces and the lengths of chunks are in no decoded message. So many such bytes of a user are ignored. */
     private static final int FRAMING_BYTES = 128;
@@ -64,6 +67,8 @@ final class RequestHeads {
 
         private boolean hasAdmitted;
         private long peak;
+        /** The largest head that a user has paid for. */
+        private int paid;
         /** The part of {@link #bytes} that has left the decoder, and waits for earlier requests. */
         private long queued;
 
@@ -96,6 +101,7 @@ final class RequestHeads {
         /** A user answers for a message with a head of this size. The bytes that follow it still count. */
         void admit(int head) {
             subtract(head);
+            paid = Math.max(paid, head);
             hasAdmitted = true;
             if (reading > 0) {
                 bytes = Math.min(bytes, reading);
@@ -120,8 +126,7 @@ final class RequestHeads {
             }
             hasAdmitted = false;
             peak = Math.max(peak, bytes - queued);
-
-            report(bytes);
+            report(peak - paid > LARGE_HEAD_BYTES ? Math.max(bytes, peak) : bytes);
         }
 
         void clear() {

@@ -140,8 +140,9 @@ class RestConfiguration {
     @Bean
     @Profile(FrontClient.IN_FRONT)
     WebServerFactoryCustomizer<NettyReactiveWebServerFactory> httpServer(HttpConnections connections) {
-        return factory -> factory.addServerCustomizers(server ->
-                server.doOnChannelInit((observer, channel, address) -> channel.pipeline()
+        return factory -> factory.addServerCustomizers(
+                LimitedHeaders::useIn,
+                server -> server.doOnChannelInit((observer, channel, address) -> channel.pipeline()
                         .addAfter(
                                 NettyPipeline.HttpCodec,
                                 HttpConnection.class.getName(),

@@ -265,7 +265,7 @@ class HttpConnectionTest {
         EmbeddedChannel channel = new EmbeddedChannel(new HttpServerCodec(), new HttpConnection(connections));
         channel.writeInbound(Unpooled.copiedBuffer("GET /guess HTTP/1.1\r\n\r\n", StandardCharsets.US_ASCII));
 
-        channel.finishAndReleaseAll();
+        HttpConnection.abort(channel); // the event loop has not run its tasks yet
 
         assertThat(slowLogin).isCancelled();
     }
@@ -379,6 +379,24 @@ class HttpConnectionTest {
     void closesAConnectionWhoseDecoderHasGrown() throws IOException {
         send("GET /now HTTP/1.1\r\na:" + " ".repeat(100_000) + "b\r\n\r\n");
         assertThat(received(text -> text.endsWith("now "))).contains("connection: close");
+    }
+
+    @Test
+    void theLongLineOfAChunkCountsUntilItsConnectionEnds() {
+        List<EmbeddedChannel> channels = Stream.of(100, MAX_HEAD_BYTES * 2 / 3, MAX_HEAD_BYTES / 2)
+                .map(bytes -> {
+                    EmbeddedChannel channel = new EmbeddedChannel(
+                            new HttpServerCodec(MAX_HEAD_BYTES, MAX_HEAD_BYTES, 8192), new HttpConnection(connections));
+                    Stream.of(
+                                    "POST /echo HTTP/1.1\r\ntransfer-encoding: chunked\r\n\r\n",
+                                    "1;" + "a".repeat(bytes) + "\r\n \r\n",
+                                    "1\r\n \r\n")
+                            .forEach(part ->
+                                    channel.writeInbound(Unpooled.copiedBuffer(part, StandardCharsets.US_ASCII)));
+                    return channel;
+                })
+                .toList();
+        assertThat(channels).extracting(Channel::isOpen).containsExactly(true, false, true);
     }
 
     @Test

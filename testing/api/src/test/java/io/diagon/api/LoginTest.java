@@ -158,6 +158,36 @@ class LoginTest extends SecureClusterTest {
                 .hasCauseInstanceOf(IOException.class);
     }
 
+    @ParameterizedTest
+    @CsvSource({"90, 200", "110, 400"})
+    void bothPortsLimitTheNumberOfHeaders(int count, int status) {
+        String[] headers = IntStream.range(0, 2 * count).mapToObj(i -> "h" + i).toArray(String[]::new);
+        RestClient metrics =
+                new RestClient("http://127.0.0.1:" + addresses.ports().get(6));
+        Client client = new Client(
+                Stream.concat(ADMIN.headers().stream(), Stream.of(headers)).toList());
+
+        assertThat(client.status("GET", "/", "")).isEqualTo(status);
+        assertThat(metrics.send("GET", "/actuator/health/liveness", "", headers).status() == 200)
+                .isEqualTo(status == 200);
+    }
+
+    @Test
+    void abandonedScrapesLeaveRoomForTheNext() throws IOException {
+        int port = addresses.ports().get(6);
+        for (int i = 0; i < 30; i++) {
+            try (Socket scrape = new Socket("127.0.0.1", port)) {
+                scrape.getOutputStream()
+                        .write("GET /actuator/prometheus HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.UTF_8));
+            }
+        }
+        RestClient metrics = new RestClient("http://127.0.0.1:" + port);
+
+        Poll.until(
+                "a scrape passes",
+                () -> metrics.send("GET", "/actuator/prometheus", "").status() == 200);
+    }
+
     @Test
     void aDeletedUserCannotFinishARequest() throws IOException {
         Client slow = user(

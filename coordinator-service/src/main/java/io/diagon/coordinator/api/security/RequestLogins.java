@@ -33,10 +33,12 @@ import io.netty.util.NetUtil;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.TimeUnit;
@@ -65,6 +67,8 @@ public final class RequestLogins implements RestSecurity {
 
     private record Credentials(String header, String address) {}
 
+    private record Claim(String user, String principal) {}
+
     private static final AttributeKey<@Nullable Credentials> LAST_LOGIN = AttributeKey.valueOf("last login");
 
     private final Authenticator authenticator;
@@ -73,6 +77,7 @@ public final class RequestLogins implements RestSecurity {
     private final Supplier<ClusterState> state;
     private final AuditLog audit;
     private final List<IpSubnetFilterRule> proxies;
+    private final Map<Claim, CompletableFuture<Void>> claims = new ConcurrentHashMap<>();
 
     /** @param trustedProxies the networks, in CIDR notation, whose {@code X-Forwarded-For} is believed */
     public RequestLogins(
@@ -191,12 +196,9 @@ public final class RequestLogins implements RestSecurity {
         String tenant = tenantOf(request);
 
         String remoteUser = request.headers().get(RemoteClusters.USER_HEADER);
-        CompletableFuture<Identity> checked = authenticate.get().copy();
-        var _ = checked.thenCompose(user -> needsPrivateTenant(user, tenant)
-                        ? CompletableFuture.runAsync(
-                                        () -> store.claimPrivateTenant(user.name(), user.principal()),
-                                        Thread::startVirtualThread)
-                                .thenCompose(_ -> authenticate.get())
+        var _ = until(login, authenticate.get())
+                .thenCompose(user -> needsPrivateTenant(user, tenant)
+                        ? until(login, claimPrivateTenant(user)).thenCompose(_ -> until(login, authenticate.get()))
                         : CompletableFuture.completedFuture(user))
                 .thenApply(
                         user -> remoteUser == null ? user : authenticator.remoteUser(user, remoteUser, request.uri()))
@@ -216,10 +218,31 @@ public final class RequestLogins implements RestSecurity {
                                     refuseAt - System.nanoTime(),
                                     TimeUnit.NANOSECONDS);
                 });
-        if (!login.isDone()) {
-            var _ = login.whenComplete((_, _) -> checked.cancel(false));
-        }
         return login;
+    }
+
+    /** A copy that ends with the login. The step may go on for long, and must not keep the request meanwhile. */
+    private static <T> CompletableFuture<T> until(CompletableFuture<Login> login, CompletableFuture<T> step) {
+        CompletableFuture<T> copy = step.copy();
+        if (!copy.isDone()) {
+            var _ = login.whenComplete((_, _) -> copy.cancel(false));
+        }
+        return copy;
+    }
+
+    /** The requests of a user share one call to the master. */
+    private CompletableFuture<Void> claimPrivateTenant(Identity user) {
+        return claims.computeIfAbsent(
+                new Claim(user.name(), user.principal()),
+                claim -> CompletableFuture.runAsync(
+                        () -> {
+                            try {
+                                store.claimPrivateTenant(claim.user(), claim.principal());
+                            } finally {
+                                claims.remove(claim);
+                            }
+                        },
+                        Thread::startVirtualThread));
     }
 
     private Login accept(Identity user, String tenant, @Nullable String group, AuditLog.Request logged, Peer peer) {
