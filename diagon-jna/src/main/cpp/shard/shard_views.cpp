@@ -105,6 +105,8 @@ void Shard::install(const v1::ShardView& description, const std::string& incomin
   const bool has_base = description.base_generation() != 0;
   const auto deletions =
       description.has_deletions() ? SectionFile::map(incoming + "/" + description.deletions().name()) : nullptr;
+  if (MemoryOwner::current != nullptr)
+    MemoryOwner::current->admit_definition(deletions == nullptr ? 0 : tombstone_bytes(*deletions));
   std::vector<Tombstone> tombstones = deletions == nullptr ? std::vector<Tombstone>() : read_tombstones(*deletions);
   std::vector<std::shared_ptr<const SegmentCore>> cores;
   std::vector<v1::ViewFile> remote;

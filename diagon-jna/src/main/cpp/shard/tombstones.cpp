@@ -12,12 +12,12 @@ struct StoredTombstone {
 };
 
 // A tombstone takes 150 bytes and its id. The rest leaves room for the copies of a commit or a transfer.
-uint64_t bytes_with_copies(const Tombstone& tombstone) { return 192 + 3 * tombstone.id.size(); }
+uint64_t bytes_with_copies(uint64_t count, uint64_t id_bytes) { return 192 * count + 3 * id_bytes; }
 
 }  // namespace
 
 void Tombstones::add(Tombstone tombstone) {
-  held_.add(bytes_with_copies(tombstone));
+  held_.add(bytes_with_copies(1, tombstone.id.size()));
   const Tombstone& added = all_.emplace_back(std::move(tombstone));
   last_.erase(added.id);  // its key points into the older tombstone
   last_.emplace(added.id, &added);
@@ -40,7 +40,7 @@ std::vector<Tombstone> Tombstones::between(int64_t after, int64_t last) const {
 
 std::list<Tombstone>::iterator Tombstones::erase(std::list<Tombstone>::iterator tombstone) {
   if (find(tombstone->id) == &*tombstone) last_.erase(tombstone->id);
-  held_.set(held_.bytes() - std::min(held_.bytes(), bytes_with_copies(*tombstone)));
+  held_.set(held_.bytes() - std::min(held_.bytes(), bytes_with_copies(1, tombstone->id.size())));
   return all_.erase(tombstone);
 }
 
@@ -69,6 +69,11 @@ void write_tombstones(const std::vector<Tombstone>& tombstones, SectionWriter& o
   out.begin("tombstone_ids");
   for (const Tombstone& tombstone : tombstones) out.append(tombstone.id);
   out.end();
+}
+
+uint64_t tombstone_bytes(const SectionFile& file) {
+  return bytes_with_copies(file.section("tombstones").size() / sizeof(StoredTombstone),
+                           file.section("tombstone_ids").size());
 }
 
 std::vector<Tombstone> read_tombstones(const SectionFile& file) {

@@ -52,6 +52,8 @@ class Tombstones {
 //   tombstones     i64 for each: sequence number, version, primary term, time, end of its id in tombstone_ids
 //   tombstone_ids  the ids, one after the other
 void write_tombstones(const std::vector<Tombstone>& tombstones, SectionWriter& out);
+// The memory that Tombstones will hold for those of the file.
+uint64_t tombstone_bytes(const SectionFile& file);
 // Throws kCorruptIndex if the sections are malformed.
 std::vector<Tombstone> read_tombstones(const SectionFile& file);
 

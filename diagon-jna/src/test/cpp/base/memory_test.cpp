@@ -172,31 +172,6 @@ TEST_F(MemoryTest, TheNamesOfCachedFieldsCount) {
   EXPECT_GE(native_memory::bytes(MemoryCategory::kOrdinals) - of_fielddata, kNameBytes);
 }
 
-TEST_F(MemoryTest, StatisticsAndChecksKeepNoNamesOfFields) {
-  const std::string name(100'000, 'n');
-  TemporaryDirectory directory;
-  v1::ShardConfig config;
-  auto* vector = config.mutable_mapping()->add_properties();
-  vector->set_name(name);
-  vector->set_type(v1::KNN_VECTOR);
-  vector->mutable_vector()->set_dimension(1);
-  vector->mutable_vector()->set_space_type(v1::L1);
-  auto* text = config.mutable_mapping()->add_properties();
-  text->set_name(name + "t");
-  text->set_type(v1::TEXT);
-  Shard shard(directory.path(), config);
-  shard.write(batch_of("{\"" + name + "\":[1],\"" + name + "t\":\"a\"}"));
-  shard.refresh();
-  MemoryOwner::current = &MemoryOwner::of(1, "index");
-  const uint64_t before = native_memory::total();
-
-  EXPECT_EQ(shard.stats().vectors(), 1u);
-  shard.snapshot()->segments()[0].core()->verify();
-
-  EXPECT_LT(native_memory::total() - before, name.size());
-  MemoryOwner::current = nullptr;
-}
-
 #ifndef DIAGON_SANITIZED
 
 TEST_F(MemoryTest, OnlyLargeGuardedWorkFailsAboveTheLimitOfTheProcess) {
@@ -380,6 +355,31 @@ TEST_F(MemoryTest, ALargeMergeLeavesRoomForOthers) {
   };
   EXPECT_NO_THROW(admit(AllocationGuard::Work::kRequest, room / 10 * 9));
   EXPECT_THROW(admit(AllocationGuard::Work::kBackground, room / 10 * 9), std::bad_alloc);
+}
+
+TEST_F(MemoryTest, StatisticsAndChecksKeepNoNamesOfFields) {
+  const std::string name(100'000, 'n');
+  TemporaryDirectory directory;
+  v1::ShardConfig config;
+  auto* vector = config.mutable_mapping()->add_properties();
+  vector->set_name(name);
+  vector->set_type(v1::KNN_VECTOR);
+  vector->mutable_vector()->set_dimension(1);
+  vector->mutable_vector()->set_space_type(v1::L1);
+  auto* text = config.mutable_mapping()->add_properties();
+  text->set_name(name + "t");
+  text->set_type(v1::TEXT);
+  Shard shard(directory.path(), config);
+  shard.write(batch_of("{\"" + name + "\":[1],\"" + name + "t\":\"a\"}"));
+  shard.refresh();
+  MemoryOwner::current = &MemoryOwner::of(1, "index");
+  const uint64_t before = native_memory::total();
+
+  EXPECT_EQ(shard.stats().vectors(), 1u);
+  shard.snapshot()->segments()[0].core()->verify();
+
+  EXPECT_LT(native_memory::total() - before, name.size());
+  MemoryOwner::current = nullptr;
 }
 
 TEST_F(MemoryTest, ABufferPaysForTheGraphOfItsVectors) {

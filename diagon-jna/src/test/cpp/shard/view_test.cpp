@@ -54,6 +54,20 @@ v1::WriteResult write_one(Shard& shard, const std::string& id, const std::string
   return shard.write(batch).results(0);
 }
 
+TEST(ViewTest, AReplicaRefusesTombstonesAboveTheLimitOfItsOwner) {
+  Copy primary, replica;
+  for (int id = 0; id < 1000; ++id) write_one(*primary.shard, std::to_string(id), "");
+  primary.shard->refresh();
+  MemoryOwner::current = &MemoryOwner::of(1, "index");
+
+  native_memory::set_limit(100'000);
+  EXPECT_THROW(replica.follow(*primary.shard), std::bad_alloc);
+  native_memory::set_limit(0);
+  EXPECT_NO_THROW(replica.follow(*primary.shard));
+
+  MemoryOwner::current = nullptr;
+}
+
 TEST(ViewTest, CopiesStayEqualThroughMergesRestartsAndPromotions) {
   std::mt19937 random(test_seed());
   auto primary = std::make_unique<Copy>(), replica = std::make_unique<Copy>();
