@@ -2,6 +2,12 @@ package io.diagon.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.nimbusds.jose.JOSEException;
+import com.nimbusds.jose.JWSAlgorithm;
+import com.nimbusds.jose.JWSHeader;
+import com.nimbusds.jose.crypto.MACSigner;
+import com.nimbusds.jwt.JWTClaimsSet;
+import com.nimbusds.jwt.SignedJWT;
 import com.unboundid.ldap.sdk.Attribute;
 import com.unboundid.ldap.sdk.Entry;
 import com.unboundid.ldap.sdk.LDAPConnection;
@@ -12,6 +18,7 @@ import io.diagon.testing.Tools;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -146,6 +153,26 @@ class LdapTest extends SecureClusterTest {
             assertThat(user.path("backend_roles")).hasToString(roles);
             assertThat(user.toString()).contains("attr.ldap.ou").doesNotContain("Password");
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"bob, 1", "ann, 0"})
+    void skipUsersNamesTheEntryAndNotTheSubjectOfAToken(String skipped, int roles) throws JOSEException {
+        configure(
+                PLAIN,
+                ", \"userbase\": \"o=shop\", \"bind_dn\": \"%s\", \"password\": \"secret\", \"skip_users\": [\"%s\"]"
+                        .formatted(ROOT, skipped));
+        byte[] key = new byte[32];
+        putAuthenticator("jwt", Map.of("signing_key", Base64.getEncoder().encodeToString(key)));
+        SignedJWT token = new SignedJWT(
+                new JWSHeader(JWSAlgorithm.HS256),
+                new JWTClaimsSet.Builder().subject("ANN").build());
+        token.sign(new MACSigner(key));
+
+        assertThat(Client.authorized("Bearer " + token.serialize())
+                        .ok("GET", WHO, "")
+                        .path("backend_roles"))
+                .hasSize(roles);
     }
 
     @Test

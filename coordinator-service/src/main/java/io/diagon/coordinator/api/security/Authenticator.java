@@ -421,9 +421,8 @@ public final class Authenticator implements AutoCloseable {
                 ? CompletableFuture.completedFuture(withRoles.apply(subject.backendRoles()))
                 : directories.submit(
                         address,
-                        () -> withRoles.apply(current.ldap
-                                .get()
-                                .withGroups(subject.backendRoles(), subject.name(), subject.name(), "")));
+                        () -> withRoles.apply(
+                                current.ldap.get().withGroups(subject.backendRoles(), subject.name(), "")));
     }
 
     /**

@@ -14,6 +14,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -97,15 +98,27 @@ final class CertificateNames {
         return Streams.zip(
                 parse(subject.getName(X500Principal.RFC2253, KEYWORDS)),
                 parse(subject.toString()),
-                (exact, readable) -> exact.toString().contains("=#") ? readable : exact);
+                CertificateNames::exactWherePossible);
     }
 
-    private static Stream<String> values(Rdn part, String type) {
+    /** A part may have several attributes, and a rare one must not change the others. */
+    private static Rdn exactWherePossible(Rdn exact, Rdn readable) {
+        if (!exact.toString().contains("=#")) {
+            return exact;
+        }
+        StringJoiner part = new StringJoiner("+");
+        for (String type : Collections.list(readable.toAttributes().getIDs())) {
+            boolean isExact = values(exact, type).anyMatch(String.class::isInstance);
+            values(isExact ? exact : readable, type).forEach(value -> part.add(type + '=' + Rdn.escapeValue(value)));
+        }
+        return parse(part.toString()).toList().getFirst();
+    }
+
+    /** Each is a text or an array of bytes. */
+    private static Stream<?> values(Rdn part, String type) {
         Attribute attribute = part.toAttributes().get(type);
         try {
-            return attribute == null
-                    ? Stream.empty()
-                    : Collections.list(attribute.getAll()).stream().map(Object::toString);
+            return attribute == null ? Stream.empty() : Collections.list(attribute.getAll()).stream();
         } catch (NamingException malformed) {
             throw Authenticator.unauthorized();
         }
@@ -123,8 +136,10 @@ final class CertificateNames {
     private static Function<X509Certificate, List<String>> reader(String setting) {
         String attribute = LowerCase.of(setting.strip()).replaceFirst("^dn:", "");
         if (!attribute.startsWith("san:")) {
-            return certificate ->
-                    parts(certificate).flatMap(part -> values(part, attribute)).toList();
+            return certificate -> parts(certificate)
+                    .flatMap(part -> values(part, attribute))
+                    .map(Object::toString)
+                    .toList();
         }
         String[] words = attribute.split(":", 3);
         Integer tag = ALTERNATIVE_TYPES.get(words[1]);

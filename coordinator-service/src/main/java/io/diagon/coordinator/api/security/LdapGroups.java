@@ -43,19 +43,34 @@ final class LdapGroups {
     /**
      * Blocks. A user who is not in the directory has no roles.
      *
-     * @param account the value of the placeholder 1
      * @param dn empty: the user has not logged in at a directory, and is looked up by name
      */
-    Set<String> rolesOf(String name, String account, String dn) throws LDAPException {
-        if (isSkipped.test(name) || isSkipped.test(account) || (!dn.isEmpty() && isSkipped.test(dn))) {
+    Set<String> rolesOf(String name, String dn) throws LDAPException {
+        if (isSkipped.test(name) || (!dn.isEmpty() && isSkipped.test(dn))) {
             return Set.of();
         }
         try (LDAPConnection connection = directory.connect()) {
             Entry user = dn.isEmpty()
                     ? directory.findUser(connection, name).orElse(null)
                     : read(connection, dn, directory.userAttributes());
-            return user == null ? Set.of() : walk(connection, user, account);
+            if (user == null) {
+                return Set.of();
+            }
+            String account = accountName(user, name);
+            return isSkipped.test(account) || isSkipped.test(user.getDN()) ? Set.of() : walk(connection, user, account);
         }
+    }
+
+    /**
+     * From the entry. Otherwise a user could leave {@code skip_users}, or a group with {@code memberUid}, by another
+     * spelling or by a mail address.
+     */
+    private static String accountName(Entry user, String name) {
+        return Stream.of("sAMAccountName", "uid")
+                .filter(user::hasAttribute)
+                .map(user::getAttributeValue)
+                .findFirst()
+                .orElse(name);
     }
 
     /** Goes breadth first and visits a group once, so cycles end. */

@@ -21,7 +21,6 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -94,23 +93,11 @@ final class LdapLogins {
         return Identity.of(
                 "ldap:" + domain.name,
                 name,
-                withGroups(List.of(), name, accountName(user, name), user.getDN()),
+                withGroups(List.of(), name, user.getDN()),
                 List.of(),
                 attributes,
                 Set.of(),
                 resources);
-    }
-
-    /**
-     * From the entry. Otherwise a user could leave {@code skip_users}, or a group with {@code memberUid}, by another
-     * spelling or by a mail address.
-     */
-    private static String accountName(Entry user, String name) {
-        return Stream.of("sAMAccountName", "uid")
-                .filter(user::hasAttribute)
-                .map(user::getAttributeValue)
-                .findFirst()
-                .orElse(name);
     }
 
     /** Equal for the spellings that a directory takes for one name (RFC 4518). */
@@ -122,11 +109,11 @@ final class LdapLogins {
      * @throws SearchException LOGIN_UNAVAILABLE. A user never gets only some roles, because the missing one may
      *     restrict documents.
      */
-    List<String> withGroups(List<String> own, String name, String account, String dn) {
+    List<String> withGroups(List<String> own, String name, String dn) {
         Set<String> roles = new LinkedHashSet<>(own);
         try {
             for (LdapGroups directory : groups) {
-                roles.addAll(directory.rolesOf(name, account, dn));
+                roles.addAll(directory.rolesOf(name, dn));
             }
         } catch (LDAPException failure) {
             throw unavailable(failure);
