@@ -61,11 +61,14 @@ export function reasonOf({status, json}) {
   return error?.root_cause?.[0]?.reason ?? error?.details ?? error?.reason ?? error ?? `The response has status ${status}.`;
 }
 
-// A long above 2^53 would lose digits as a number.
-function parse(text) {
-  const exact = (_, value, context) => (typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER && /^-?\d+$/.test(context?.source) ? BigInt(context.source) : value);
-  return /\d{16}/.test(text) ? JSON.parse(text, exact) : JSON.parse(text);
+function revive(key, value, context) {
+  // Preact 10.27.2 renders an object whose constructor is null as an element, so a document could insert any. JSON writes NaN as null.
+  if (key === 'constructor' && value === null) return NaN;
+  // A long above 2^53 would lose digits as a number.
+  return typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER && /^-?\d+$/.test(context?.source) ? BigInt(context.source) : value;
 }
+
+const parse = text => JSON.parse(text, /\d{16}|constructor|\\u00/.test(text) ? revive : undefined);
 
 export const stringify = value => JSON.stringify(value, (_, each) => (typeof each === 'bigint' ? JSON.rawJSON(String(each)) : each));
 

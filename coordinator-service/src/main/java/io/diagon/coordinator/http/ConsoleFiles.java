@@ -113,9 +113,7 @@ final class ConsoleFiles {
                 "vary",
                 "accept-encoding",
                 "content-security-policy",
-                policy,
-                "x-content-type-options",
-                "nosniff"));
+                policy));
         if (file.tag().equals(request.headers().get(HttpHeaderNames.IF_NONE_MATCH))) {
             return new RestResponse.BytesResponse(304, headers, ByteString.EMPTY);
         }

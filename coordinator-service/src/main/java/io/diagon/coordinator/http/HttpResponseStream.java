@@ -21,6 +21,7 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
+import io.netty.util.AsciiString;
 import io.netty.util.concurrent.Future;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -46,6 +47,11 @@ final class HttpResponseStream extends OutputStream implements RestResponse.Chun
     /** A shorter response fits into one packet, so compression would only cost time. */
     private static final int MIN_COMPRESSED_BYTES = 1400;
 
+    /** The console may load scripts of this server. Without this header, any response could be one. */
+    private static final AsciiString CONTENT_TYPE_OPTIONS = AsciiString.cached("x-content-type-options");
+
+    private static final AsciiString NO_SNIFF = AsciiString.cached("nosniff");
+
     /** How long to wait for a client that does not read. */
     private static final long WRITE_TIMEOUT_SECONDS = 60;
     /**
@@ -57,7 +63,7 @@ final class HttpResponseStream extends OutputStream implements RestResponse.Chun
     private final ResponseChannel connection;
     private final HttpRequest request;
     private final HttpHeaders headers =
-            DefaultHttpHeadersFactory.headersFactory().newHeaders();
+            DefaultHttpHeadersFactory.headersFactory().newHeaders().set(CONTENT_TYPE_OPTIONS, NO_SNIFF);
     private boolean keepAlive;
     private boolean isRelayed;
     private boolean allowsChunks = true;

@@ -373,6 +373,29 @@ class ConsoleTest {
         }
     }
 
+    @Test
+    void aDocumentInsertsNoElementAndAResponseIsNoScript() {
+        rest.put("/hostile/_doc/1", """
+            {"datarows": [], "schema": [{"name": {"\\u0063onstructor": null, "type": "marquee", "props": {}}}]}""");
+        rest.put("/hostile/_alias/a", "{\"search_routing\": \"ran=1\"}");
+        try (Browser browser = editor("")) {
+            paste(browser, "GET /hostile/_source/1");
+            browser.control(Keys.ENTER);
+            browser.await(".response th", headers -> headers.size() == 1);
+            assertThat(browser.texts("marquee")).isEmpty();
+
+            browser.run("""
+                const script = document.createElement('script'), result = document.createElement('samp');
+                script.src = '../_cat/aliases/a?h=routing.search';
+                script.onload = script.onerror = () => result.append(typeof ran);
+                document.body.append(script, result)""");
+            browser.await("body > samp", types -> types.equals(List.of("undefined")));
+            assertThat(browser.takeErrors()).singleElement().asString().contains("MIME");
+        } finally {
+            rest.delete("/hostile");
+        }
+    }
+
     private static void paste(Browser browser, String text) {
         browser.run("""
             const clipboardData = new DataTransfer();
