@@ -106,9 +106,11 @@ void admit_for_owner(const v1::WriteBatch& batch, Shard& shard, std::mutex& stat
   }
 }
 
-// Whether a primary applies the next operation in the same call. Otherwise the host logs the results and calls again.
+// Whether the shard applies the next operation in the same call. Otherwise the host logs the results and calls again.
 bool may_go_on(const v1::WriteBatch& batch, size_t definition_bytes, std::chrono::steady_clock::time_point start) {
   constexpr size_t kMaxDefinitionBytes = 1 << 20;
+  if (definition_bytes >= kMaxDefinitionBytes) return false;
+  if (batch.origin() != v1::PRIMARY) return true;
   const std::chrono::milliseconds max_time{batch.max_millis()};
   if (batch.max_millis() != 0 && std::chrono::steady_clock::now() - start >= max_time) return false;
   try {
@@ -116,7 +118,7 @@ bool may_go_on(const v1::WriteBatch& batch, size_t definition_bytes, std::chrono
   } catch (const std::bad_alloc&) {
     return false;
   }
-  return definition_bytes < kMaxDefinitionBytes;
+  return true;
 }
 
 }  // namespace
@@ -179,7 +181,7 @@ v1::WriteBatchResult Shard::write(v1::WriteBatch batch, QueryIndexer index_query
       may_refresh = false;  // the batch is in the buffer; the next one fails
     }
     definition_bytes += result.definition().size();
-    if (batch.origin() == v1::PRIMARY && !may_go_on(batch, definition_bytes, start)) break;
+    if (!may_go_on(batch, definition_bytes, start)) break;
   }
   if (results.has_mapping_update() && batch.origin() == v1::PRIMARY && !has_remote_segments_) {
     const auto exists = [&](const std::string& id) {

@@ -365,6 +365,8 @@ TEST_F(MemoryTest, StatisticsAndChecksKeepNoNamesOfFields) {
   vector->set_name(name);
   vector->set_type(v1::KNN_VECTOR);
   vector->mutable_vector()->set_dimension(1);
+  vector->mutable_vector()->set_m(16);
+  vector->mutable_vector()->set_ef_construction(100);
   vector->mutable_vector()->set_space_type(v1::L1);
   auto* text = config.mutable_mapping()->add_properties();
   text->set_name(name + "t");

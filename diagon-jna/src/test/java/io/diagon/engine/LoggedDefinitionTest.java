@@ -82,6 +82,27 @@ class LoggedDefinitionTest {
     }
 
     @Test
+    void aReplayReturnsAfterALargeDefinition() {
+        IndexMapping.Builder mapping = IndexMapping.newBuilder();
+        for (int i = 0; i < 100; i++) {
+            mapping.addPropertiesBuilder().setName(i + "n".repeat(20_000)).setType(FieldType.KEYWORD);
+        }
+        WriteBatch.Builder batch =
+                WriteBatch.newBuilder().setOrigin(WriteOrigin.HISTORY).setReturnsDefinitions(true);
+        for (int i = 0; i < 2; i++) {
+            batch.addOperationsBuilder()
+                    .setId("" + i)
+                    .setSeqNo(i)
+                    .setVersion(1)
+                    .setSource(ByteString.copyFromUtf8("{}"));
+        }
+        try (ShardEngine engine = NativeShardEngine.open(
+                directory, ShardConfig.newBuilder().setMapping(mapping).build())) {
+            assertThat(engine.write(batch.build()).getResultsCount()).isOne();
+        }
+    }
+
+    @Test
     void aReplayEndsAtTheFirstOperationThatFails() {
         WriteBatch.Builder batch = WriteBatch.newBuilder().setOrigin(WriteOrigin.HISTORY);
         for (String id : List.of("first", "", "third")) {

@@ -233,15 +233,13 @@ final class ShardSplit implements Runnable {
                         .runFor(shard.owner(), () -> shard.engine().applyMapping(index.getMapping())));
         // Each operation is a tombstone in all other shards.
         context.pool().runFor(shard.owner(), shard.engine()::requireMemory);
-        context.groups()
-                .of(shard, TIMEOUT_MILLIS)
-                .replicate(
-                        new Forwarded(
-                                shard,
-                                operations.stream()
-                                        .map(operation -> inShard(operation, number))
-                                        .toList()),
-                        TIMEOUT_MILLIS);
+        List<WriteOperation> rest =
+                operations.stream().map(operation -> inShard(operation, number)).toList();
+        while (!rest.isEmpty()) {
+            Forwarded part = new Forwarded(shard, rest);
+            context.groups().of(shard, TIMEOUT_MILLIS).replicate(part, TIMEOUT_MILLIS);
+            rest = rest.subList(part.applied().size(), rest.size());
+        }
     }
 
     private void awaitTurn(int recordBytes) {

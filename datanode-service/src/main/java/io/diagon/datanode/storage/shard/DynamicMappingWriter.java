@@ -45,8 +45,8 @@ public final class DynamicMappingWriter {
      * Returns a result for each operation, in order. A document whose fields the master rejects fails alone. If no
      * master answers, the document and all later ones fail. Documents with {@link WriteOrigin#HISTORY} are written
      * without the rejected fields. If a later call of the engine fails, the operations that are in the engine keep
-     * their results, because the log needs them. A primary gets only the first results if these have large
-     * definitions, or have taken long. It logs them, and calls again.
+     * their results, because the log needs them. The caller gets only the first results if these have large
+     * definitions, and a primary also if they have taken long. It logs them, and calls again.
      *
      * @param write calls the engine
      * @param memory pays for the failures
@@ -67,9 +67,8 @@ public final class DynamicMappingWriter {
         long definitionBytes = 0;
         long start = System.nanoTime();
         while (results.size() < count
-                && (results.isEmpty()
-                        || batch.getOrigin() != WriteOrigin.PRIMARY
-                        || (definitionBytes < MAX_DEFINITION_BYTES && isInTime(start)))) {
+                && definitionBytes < MAX_DEFINITION_BYTES
+                && (results.isEmpty() || batch.getOrigin() != WriteOrigin.PRIMARY || isInTime(start))) {
             int end = refused || oneByOne ? results.size() + 1 : count;
             WriteBatch rest = range(batch, results.size(), end, refused);
             refused = false;
@@ -124,10 +123,10 @@ public final class DynamicMappingWriter {
     }
 
     /**
-     * Writes operations from the log of a primary. Fails if one of them fails.
+     * Writes the first operations from the log of a primary, at least one. Fails if one of them fails.
      *
      * @param write calls the engine
-     * @return the operations for the log of this shard, if they come from another one
+     * @return the written operations, for the log of this shard. The caller passes the rest again
      */
     public List<WriteOperation> replay(
             IndexShard shard,

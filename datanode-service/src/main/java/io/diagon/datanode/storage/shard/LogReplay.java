@@ -73,7 +73,10 @@ final class LogReplay {
         if (batch.isEmpty()) {
             return;
         }
-        writes.replay(shard, opened.engine(), batch, opened.engine()::write);
+        for (int done = 0; done < batch.size(); ) {
+            done += writes.replay(shard, opened.engine(), batch.subList(done, batch.size()), opened.engine()::write)
+                    .size();
+        }
         shard.recovery().replayedLocally(batch.size());
         batch.clear();
         bytes = 0;
