@@ -141,6 +141,7 @@ public record FeatureGate(Map<String, Integer> levels) {
             Map.entry("diagon.v1.HotThreadsRequest.type", 1),
             Map.entry("diagon.v1.NodeFetchRequest.stats_groups", 1),
             Map.entry("diagon.v1.WriteBatch.returns_definitions", 2),
+            Map.entry("diagon.v1.SecurityResource.created_version", 2),
             Map.entry("diagon.v1.WriteOperation.definition", 2),
             Map.entry("diagon.v1.WriteResult.definition", 2),
             Map.entry("diagon.v1.ShardBulk.max_diff_bytes", 2),

@@ -188,8 +188,9 @@ class LoginTest extends SecureClusterTest {
                 () -> metrics.send("GET", "/actuator/prometheus", "").status() == 200);
     }
 
-    @Test
-    void aDeletedUserCannotFinishARequest() throws IOException {
+    @ParameterizedTest
+    @CsvSource({"DELETE, 401", "DELETE PUT, 401", "PUT, 200"})
+    void aDeletedUserCannotFinishARequest(String changes, String status) throws IOException {
         Client slow = user(
                 "slow", "{\"index_permissions\": [{\"index_patterns\": [\"x*\"], \"allowed_actions\": [\"read\"]}]}");
         String head = "POST /x*/_search HTTP/1.1\r\nAuthorization: %s\r\nContent-Type: application/json\r\n"
@@ -202,10 +203,13 @@ class LoginTest extends SecureClusterTest {
                     .write(head.formatted(slow.headers().getLast()).getBytes(StandardCharsets.UTF_8));
             assertThat(List.of(lines.readLine(), lines.readLine())).containsExactly("HTTP/1.1 100 Continue", "");
 
-            ADMIN.ok("DELETE", API + "internalusers/slow", "");
+            String account = "{\"password\": \"another long password\", \"opendistro_security_roles\": [\"readall\"]}";
+            for (String method : changes.split(" ")) {
+                ADMIN.ok(method, API + "internalusers/slow", method.equals("PUT") ? account : "");
+            }
             socket.getOutputStream().write("{}".getBytes(StandardCharsets.UTF_8));
 
-            assertThat(lines.readLine()).contains("401");
+            assertThat(lines.readLine()).contains(status);
         }
     }
 

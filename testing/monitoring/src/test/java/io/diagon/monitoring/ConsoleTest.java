@@ -392,7 +392,7 @@ class ConsoleTest {
             browser.await("body > samp", types -> types.equals(List.of("undefined")));
             assertThat(browser.takeErrors()).singleElement().asString().contains("MIME");
         } finally {
-            rest.delete("/hostile");
+            rest.send("DELETE", "/hostile", "");
         }
     }
 

@@ -229,15 +229,16 @@ public final class Authenticator implements AutoCloseable {
         Map<String, String> attributes = new TreeMap<>();
         user.attributes().forEach((key, value) -> attributes.put("attr.internal." + key, value));
         return Identity.of(
-                Identity.INTERNAL,
-                name,
-                Stream.concat(user.backendRoles().stream(), moreBackendRoles.stream())
-                        .distinct()
-                        .toList(),
-                user.opendistroSecurityRoles(),
-                attributes,
-                attributes.keySet(), // only administrators write them
-                resources);
+                        Identity.INTERNAL,
+                        name,
+                        Stream.concat(user.backendRoles().stream(), moreBackendRoles.stream())
+                                .distinct()
+                                .toList(),
+                        user.opendistroSecurityRoles(),
+                        attributes,
+                        attributes.keySet(), // only administrators write them
+                        resources)
+                .createdIn(resources.createdVersion(name));
     }
 
     /**
@@ -317,11 +318,11 @@ public final class Authenticator implements AutoCloseable {
                     user.getAttributesMap(),
                     Set.copyOf(user.getListsList()),
                     current.resources);
-            return token == null ? own : own.through(token);
+            return token == null ? own.createdIn(user.getCreatedVersion()) : own.through(token);
         });
     }
 
-    /** The same user with the current roles. Fails if the account or the token is gone. */
+    /** The same user with the current roles. Fails if the account or the token is gone, also if its name is back. */
     Identity renewed(Identity user) {
         if (user.realm().equals(COORDINATOR.realm())) {
             return user;
@@ -331,7 +332,9 @@ public final class Authenticator implements AutoCloseable {
         }
         Logins current = logins();
         Resource.User account = current.resources.all(ResourceKind.USERS).get(user.name());
-        if (account == null) {
+        if (account == null
+                || current.resources.createdVersion(user.name())
+                        != user.origin().getCreatedVersion()) {
             throw unauthorized();
         }
         return current.get(

@@ -50,14 +50,16 @@ public record Identity(
 
     /** The same identity, as that of the API token with this id. */
     public Identity ofApiToken(String id) {
-        return new Identity(
-                realm,
-                name,
-                backendRoles,
-                roles,
-                attributes,
-                privileges,
-                ForwardedUser.newBuilder().setApiToken(id).build());
+        return withOrigin(ForwardedUser.newBuilder().setApiToken(id));
+    }
+
+    /** The same identity, as that of the internal user who was created in this version of the resources. */
+    public Identity createdIn(long version) {
+        return withOrigin(origin.toBuilder().setCreatedVersion(version));
+    }
+
+    private Identity withOrigin(ForwardedUser.Builder other) {
+        return new Identity(realm, name, backendRoles, roles, attributes, privileges, other.build());
     }
 
     /**

@@ -31,6 +31,7 @@ public final class SecuritySnapshot {
     private final List<SecurityResource> stored;
     private final ByteString secret;
     private final Map<String, SortedMap<String, Resource>> byKind = new HashMap<>();
+    private final Map<String, Long> createdVersions = new HashMap<>();
 
     public SecuritySnapshot(SecurityState state) {
         version = state.getVersion();
@@ -44,6 +45,9 @@ public final class SecuritySnapshot {
                             one.getName(), ResourceKind.JSON.readValue(one.getDefinition(), kind.type())));
             byKind.put(kind.path(), Collections.unmodifiableSortedMap(resources));
         }
+        stored.stream()
+                .filter(one -> one.getKind().equals(ResourceKind.USERS.path()))
+                .forEach(user -> createdVersions.put(user.getName(), user.getCreatedVersion()));
     }
 
     /** The reverse of the constructor. */
@@ -73,6 +77,11 @@ public final class SecuritySnapshot {
             throw new SearchException(ErrorCode.RESOURCE_NOT_FOUND, "Resource '" + name + "' not found.");
         }
         return resource;
+    }
+
+    /** {@link SecurityResource#getCreatedVersion} of the user. For an unknown one, the version of the next change. */
+    public long createdVersion(String user) {
+        return createdVersions.getOrDefault(user, version + 1);
     }
 
     /** Whether the resource is a built-in one. False if a user stored it before its name was reserved. */

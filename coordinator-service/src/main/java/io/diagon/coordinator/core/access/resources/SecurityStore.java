@@ -55,9 +55,8 @@ public final class SecurityStore {
         for (int attempt = 1; ; attempt++) {
             watcher.refresh();
             SecuritySnapshot before = current();
-            SecurityChange.Builder change = SecurityChange.newBuilder()
-                    .setExpectedVersion(before.version())
-                    .addAllResources(edit.apply(before));
+            SecurityChange.Builder change = SecurityChange.newBuilder().setExpectedVersion(before.version());
+            edit.apply(before).forEach(resource -> change.addResources(withCreatedVersion(resource, before)));
             if (before.version() == 0) {
                 change.setSecret(ByteString.copyFrom(randomSecret()));
             }
@@ -76,6 +75,14 @@ public final class SecurityStore {
                 }
             }
         }
+    }
+
+    private SecurityResource withCreatedVersion(SecurityResource resource, SecuritySnapshot before) {
+        boolean hasOne = resource.getKind().equals(ResourceKind.USERS.path())
+                && watcher.current().featureLevel() >= FeatureLevels.VERSION_1_1;
+        return resource.toBuilder()
+                .setCreatedVersion(hasOne ? before.createdVersion(resource.getName()) : 0)
+                .build();
     }
 
     /**
