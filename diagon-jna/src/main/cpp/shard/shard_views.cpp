@@ -100,13 +100,17 @@ void Shard::install(const v1::ShardView& description, const std::string& incomin
   check_open_locked();
   if (checkpoint_ != view_->checkpoint) throw Error(ErrorCode::kIllegalState, "shard has writes of its own");
   const std::shared_ptr<const View> current = view_;
+  const bool has_base = description.base_generation() != 0;
+  tombstones_.prune_oldest(wall_millis() - kTombstoneMillis);
+  const uint64_t replaced_bytes = has_base ? 0 : tombstones_.bytes();
   state.unlock();
 
-  const bool has_base = description.base_generation() != 0;
   const auto deletions =
       description.has_deletions() ? SectionFile::map(incoming + "/" + description.deletions().name()) : nullptr;
-  if (MemoryOwner::current != nullptr)
-    MemoryOwner::current->admit_definition(deletions == nullptr ? 0 : tombstone_bytes(*deletions));
+  // A refusal fails the copy, so a view that adds no tombstones always passes.
+  const uint64_t added_bytes = deletions == nullptr ? 0 : tombstone_bytes(*deletions);
+  if (added_bytes > replaced_bytes && MemoryOwner::current != nullptr)
+    MemoryOwner::current->admit_definition(added_bytes - replaced_bytes);
   std::vector<Tombstone> tombstones = deletions == nullptr ? std::vector<Tombstone>() : read_tombstones(*deletions);
   std::vector<std::shared_ptr<const SegmentCore>> cores;
   std::vector<v1::ViewFile> remote;

@@ -38,6 +38,7 @@ class Tombstones {
   // Like prune, but ends at the first one that stays.
   void prune_oldest(int64_t millis);
   void clear();
+  uint64_t bytes() const noexcept { return held_.bytes(); }
 
  private:
   std::list<Tombstone>::iterator erase(std::list<Tombstone>::iterator tombstone);

@@ -357,33 +357,6 @@ TEST_F(MemoryTest, ALargeMergeLeavesRoomForOthers) {
   EXPECT_THROW(admit(AllocationGuard::Work::kBackground, room / 10 * 9), std::bad_alloc);
 }
 
-TEST_F(MemoryTest, StatisticsAndChecksKeepNoNamesOfFields) {
-  const std::string name(100'000, 'n');
-  TemporaryDirectory directory;
-  v1::ShardConfig config;
-  auto* vector = config.mutable_mapping()->add_properties();
-  vector->set_name(name);
-  vector->set_type(v1::KNN_VECTOR);
-  vector->mutable_vector()->set_dimension(1);
-  vector->mutable_vector()->set_m(16);
-  vector->mutable_vector()->set_ef_construction(100);
-  vector->mutable_vector()->set_space_type(v1::L1);
-  auto* text = config.mutable_mapping()->add_properties();
-  text->set_name(name + "t");
-  text->set_type(v1::TEXT);
-  Shard shard(directory.path(), config);
-  shard.write(batch_of("{\"" + name + "\":[1],\"" + name + "t\":\"a\"}"));
-  shard.refresh();
-  MemoryOwner::current = &MemoryOwner::of(1, "index");
-  const uint64_t before = native_memory::total();
-
-  EXPECT_EQ(shard.stats().vectors(), 1u);
-  shard.snapshot()->segments()[0].core()->verify();
-
-  EXPECT_LT(native_memory::total() - before, name.size());
-  MemoryOwner::current = nullptr;
-}
-
 TEST_F(MemoryTest, ABufferPaysForTheGraphOfItsVectors) {
   TemporaryDirectory directory;
   v1::ShardConfig config;
@@ -480,6 +453,31 @@ TEST_F(MemoryTest, ATemplateDoesNotMultiplyWithoutLimit) {
 }
 
 size_t malloc_bytes() { return mallinfo2().uordblks + mallinfo2().hblkhd; }
+
+TEST_F(MemoryTest, StatisticsAndChecksKeepNoNamesOfFields) {
+  const std::string name(100'000, 'n');
+  TemporaryDirectory directory;
+  v1::ShardConfig config;
+  auto* vector = config.mutable_mapping()->add_properties();
+  vector->set_name(name);
+  vector->set_type(v1::KNN_VECTOR);
+  vector->mutable_vector()->set_dimension(1);
+  vector->mutable_vector()->set_m(16);
+  vector->mutable_vector()->set_ef_construction(100);
+  vector->mutable_vector()->set_space_type(v1::L1);
+  auto* text = config.mutable_mapping()->add_properties();
+  text->set_name(name + "t");
+  text->set_type(v1::TEXT);
+  Shard shard(directory.path(), config);
+  shard.write(batch_of("{\"" + name + "\":[1],\"" + name + "t\":\"a\"}"));
+  shard.refresh();
+  const size_t before = malloc_bytes();
+
+  EXPECT_EQ(shard.stats().vectors(), 1u);
+  shard.snapshot()->segments()[0].core()->verify();
+
+  EXPECT_LT(malloc_bytes(), before + name.size() / 2);
+}
 
 TEST_F(MemoryTest, SegmentsWithManyFieldsCountMostOfTheirMemory) {
   constexpr int kFields = 1000;

@@ -65,6 +65,10 @@ TEST(ViewTest, AReplicaRefusesTombstonesAboveTheLimitOfItsOwner) {
   native_memory::set_limit(0);
   EXPECT_NO_THROW(replica.follow(*primary.shard));
 
+  replica.base = {};  // as after a failover
+  native_memory::set_limit(100'000);
+  EXPECT_NO_THROW(replica.follow(*primary.shard));
+  native_memory::set_limit(0);
   MemoryOwner::current = nullptr;
 }
 
