@@ -36,7 +36,7 @@ export function fieldsOf(response) {
 /** All values at a dotted path, also those in arrays and under names that contain dots. */
 export function valuesAt(source, path) {
   if (Array.isArray(source)) return source.flatMap(each => valuesAt(each, path));
-  if (source === null || source === undefined) return [];
+  if (source === null || source === undefined || Number.isNaN(source)) return []; // api.js makes NaN of some nulls
   if (path === '') return [source];
   return typeof source !== 'object' ? [] : Object.entries(source).flatMap(([key, value]) =>
     (key === path || path.startsWith(key + '.') ? valuesAt(value, path.slice(key.length + 1)) : []));

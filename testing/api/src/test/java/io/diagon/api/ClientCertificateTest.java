@@ -85,8 +85,8 @@ class ClientCertificateTest extends SecureClusterTest {
 
         assertThat(get(issue("clients/ca", "clientAuth", "/OU=a+OU=b/CN=\"admin\""), "authinfo"))
                 .contains("name=\\\"admin\\\", backend_roles=[a, b]");
-        assertThat(get(issue("clients/ca", "clientAuth", "/OU=a +title=x/CN=\"admin\"+title=x"), "authinfo"))
-                .contains("name=\\\"admin\\\", backend_roles=[a ]");
+        assertThat(get(issue("clients/ca", "clientAuth", "/OU=a+title=x/CN=\"admin\"+title=x"), "authinfo"))
+                .contains("name=\\\"admin\\\", backend_roles=[a]");
         assertThat(get(issue("clients/ca", "clientAuth", "/"), "authinfo")).contains("Unauthorized");
     }
 

@@ -425,7 +425,7 @@ public final class Authenticator implements AutoCloseable {
                 : directories.submit(
                         address,
                         () -> withRoles.apply(
-                                current.ldap.get().withGroups(subject.backendRoles(), subject.name(), "")));
+                                current.ldap.get().withGroups(subject.backendRoles(), subject.name(), null)));
     }
 
     /**

@@ -43,22 +43,27 @@ final class LdapGroups {
     /**
      * Blocks. A user who is not in the directory has no roles.
      *
-     * @param dn empty: the user has not logged in at a directory, and is looked up by name
+     * @param login the entry whose password the user has given; null: the user is looked up by name
      */
-    Set<String> rolesOf(String name, String dn) throws LDAPException {
-        if (isSkipped.test(name) || (!dn.isEmpty() && isSkipped.test(dn))) {
+    Set<String> rolesOf(String name, @Nullable Entry login) throws LDAPException {
+        if (isSkipped.test(name) || (login != null && isSkipped(login, name))) {
             return Set.of();
         }
         try (LDAPConnection connection = directory.connect()) {
-            Entry user = dn.isEmpty()
-                    ? directory.findUser(connection, name).orElse(null)
-                    : read(connection, dn, directory.userAttributes());
-            if (user == null) {
-                return Set.of();
-            }
-            String account = accountName(user, name);
-            return isSkipped.test(account) || isSkipped.test(user.getDN()) ? Set.of() : walk(connection, user, account);
+            Entry user = login == null
+                    ? directory
+                            .findUser(connection, name)
+                            .filter(found -> !isSkipped(found, name))
+                            .orElse(null)
+                    : read(connection, login.getDN(), directory.userAttributes());
+            return user == null
+                    ? Set.of()
+                    : walk(connection, user, accountName(Objects.requireNonNullElse(login, user), name));
         }
+    }
+
+    private boolean isSkipped(Entry user, String name) {
+        return isSkipped.test(accountName(user, name)) || isSkipped.test(user.getDN());
     }
 
     /**

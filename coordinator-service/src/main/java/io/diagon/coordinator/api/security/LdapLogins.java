@@ -21,6 +21,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -93,7 +94,7 @@ final class LdapLogins {
         return Identity.of(
                 "ldap:" + domain.name,
                 name,
-                withGroups(List.of(), name, user.getDN()),
+                withGroups(List.of(), name, user),
                 List.of(),
                 attributes,
                 Set.of(),
@@ -109,11 +110,11 @@ final class LdapLogins {
      * @throws SearchException LOGIN_UNAVAILABLE. A user never gets only some roles, because the missing one may
      *     restrict documents.
      */
-    List<String> withGroups(List<String> own, String name, String dn) {
+    List<String> withGroups(List<String> own, String name, @Nullable Entry login) {
         Set<String> roles = new LinkedHashSet<>(own);
         try {
             for (LdapGroups directory : groups) {
-                roles.addAll(directory.rolesOf(name, dn));
+                roles.addAll(directory.rolesOf(name, login));
             }
         } catch (LDAPException failure) {
             throw unavailable(failure);
