@@ -89,7 +89,12 @@ TEST_F(LargeMergesTest, WorkBeyondALimitOfTheFormatFailsAndLosesNothing) {
     SCOPED_TRACE(limit->what);
     add_segments(2, 300);
     if (limit == &buffered_tokens) write(300);
-    verify(shard_.snapshot()->segments());  // readers check limits too
+    verify(shard_.snapshot()->segments());
+    for (const Segment& segment : shard_.snapshot()->segments()) {  // a reader checks the limits when it opens
+      const SegmentFields& fields = segment.core()->fields();
+      for (std::string_view name : fields.inverted_names()) fields.inverted(name);
+      for (std::string_view name : fields.column_names()) fields.stored_column(name);
+    }
     const uint64_t max = std::exchange(limit->max, 1);
     try {
       shard_.force_merge(1, false);

@@ -46,6 +46,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A data node with the native engine. The tests call it like a coordinator. */
 class DataNodeTest extends ReplicatedShardFixture {
@@ -162,13 +164,32 @@ class DataNodeTest extends ReplicatedShardFixture {
                 .getTranslogOperations();
     }
 
-    @Test
-    void acknowledgedWritesSurviveACrash() throws Exception {
+    /** As the engine does after a large definition. */
+    private static ShardEngine returningAfterOneOperation(ShardEngine engine) {
+        ShardEngine large = withLargeDefinitions(engine, () -> {});
+        return Reflection.newProxy(
+                ShardEngine.class,
+                (_, method, arguments) -> method.getName().equals("write") && arguments[0] instanceof WriteBatch batch
+                        ? large.write(batch.toBuilder()
+                                .clearOperations()
+                                .addOperations(batch.getOperations(0))
+                                .build())
+                        : method.invoke(engine, arguments));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void acknowledgedWritesSurviveACrash(boolean replaysInParts) throws Exception {
         Copy node = startPrimary("a", "p");
         bulk(node, index("1", "old"), index("2", "sea"));
         bulk(node, index("1", "new"), delete("2"));
         copy(temporary.resolve("a"), temporary.resolve("b"));
         node.node().close();
+        EngineProvider plain = engines;
+        engines = Reflection.newProxy(EngineProvider.class, (_, method, arguments) -> {
+            Object result = method.invoke(plain, arguments);
+            return replaysInParts && result instanceof ShardEngine engine ? returningAfterOneOperation(engine) : result;
+        });
 
         Copy restarted = start("b");
         master.reopen(restarted.id(), "p");

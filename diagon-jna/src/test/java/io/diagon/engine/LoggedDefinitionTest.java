@@ -14,7 +14,9 @@ import io.diagon.protocol.write.WriteOperation;
 import io.diagon.protocol.write.WriteOrigin;
 import io.diagon.protocol.write.WriteResult;
 import java.nio.file.Path;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -85,7 +87,11 @@ class LoggedDefinitionTest {
     void aReplayReturnsAfterALargeDefinition() {
         IndexMapping.Builder mapping = IndexMapping.newBuilder();
         for (int i = 0; i < 100; i++) {
-            mapping.addPropertiesBuilder().setName(i + "n".repeat(20_000)).setType(FieldType.KEYWORD);
+            byte[] name = new byte[20_000];
+            new Random(i).nextBytes(name); // the log compresses a definition
+            mapping.addPropertiesBuilder()
+                    .setName(HexFormat.of().formatHex(name))
+                    .setType(FieldType.KEYWORD);
         }
         WriteBatch.Builder batch =
                 WriteBatch.newBuilder().setOrigin(WriteOrigin.HISTORY).setReturnsDefinitions(true);
