@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.diagon.api.SharedClusterTest;
 import io.diagon.api.conformance.PublishedTest.Step;
 import io.diagon.testing.ClusterContents;
+import io.diagon.testing.Poll;
 import io.diagon.testing.Suite;
 import java.io.IOException;
 import java.net.http.HttpClient;
@@ -42,6 +43,7 @@ class PublishedRestTest extends SharedClusterTest {
         boolean rewrites = Boolean.getBoolean("diagon.rest-tests.write");
         boolean isSample = !Suite.isFull() && !rewrites && selected.isEmpty();
         useDataNodes(DATA_NODES);
+        awaitLucene();
         try (HttpClient http = HttpClient.newHttpClient()) {
             for (PublishedTest test : isSample ? sample(specs.tests()) : specs.tests()) {
                 if (!selected.isEmpty() && !test.id().matches(selected)) {
@@ -82,6 +84,12 @@ class PublishedRestTest extends SharedClusterTest {
                         .filter(test -> !known.get(test).startsWith("unstable")))
                 .as("tests that pass now; remove them from " + FAILING)
                 .isEmpty();
+    }
+
+    /** On an overloaded machine, the start of a worker outlasts a request. The published tests do not try again. */
+    private void awaitLucene() {
+        String request = "{\"analyzer\": \"german\", \"text\": \"a\"}";
+        Poll.until("Lucene is loaded", () -> rest.post("/_analyze", request).has("tokens"));
     }
 
     private static List<PublishedTest> sample(List<PublishedTest> all) {
