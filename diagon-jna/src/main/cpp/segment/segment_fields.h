@@ -26,7 +26,7 @@ class SegmentFields {
   SegmentFields() = default;  // there are no documents
   SegmentFields(std::shared_ptr<const SectionFile> file, uint32_t max_doc);
 
-  // Checks what the readers of all fields check at their first use. None stays open, because no request pays for it.
+  // Opens the reader of each field, which checks its sections. It keeps no reader, because no request pays for one.
   void verify() const;
 
   uint32_t max_doc() const noexcept { return max_doc_; }

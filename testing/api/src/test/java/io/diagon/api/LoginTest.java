@@ -45,7 +45,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.security.crypto.bcrypt.BCrypt;
 import tools.jackson.databind.JsonNode;
 
-/** Passwords, API tokens and JSON Web Tokens; the API that manages them; and the audit log. */
+/**
+ * Passwords, API tokens and JSON Web Tokens; the API that manages them; and the audit log.
+ *
+ * <p>The file has over 400 lines, because its cases share the secure cluster and its helpers for users.
+ */
 class LoginTest extends SecureClusterTest {
     private static final String WHO = "/_plugins/_security/authinfo";
 
