@@ -4,6 +4,7 @@
 #include <array>
 #include <cmath>
 #include <optional>
+#include <utility>
 #include <vector>
 
 #include "aggregate/bucket_ords.h"
@@ -130,12 +131,15 @@ class HistogramAggregator final : public StreamingAggregator {
     matched_.clear();
     matched_buckets_.clear();
     size_t last = SIZE_MAX;
-    int64_t last_key = 0;
+    // A document counts once per bucket. Its keys descend where the clocks go back across the start of a bucket.
+    std::vector<int64_t> doc_keys;
     auto add = [&](size_t i, int64_t value) {
       int64_t key;
-      if (!rounding_.key_of(value, key) || (last == i && last_key == key)) return;  // a document counts once per bucket
-      last = i;
-      last_key = key;
+      if (!rounding_.key_of(value, key)) return;
+      if (std::exchange(last, i) != i) doc_keys.clear();
+      const auto place = std::ranges::lower_bound(doc_keys, key);
+      if (place != doc_keys.end() && *place == key) return;
+      doc_keys.insert(place, key);
       uint32_t owner = owner_at(owners, i);
       if (sub_aggregators_.empty()) return add_documents(owner, key, 1);
       uint32_t bucket = buckets_.find_or_add(owner, key);

@@ -98,6 +98,24 @@ TEST_F(DateHistogramTest, ListedIntervalsAgreeWithRoundingEachDate) {
   }
 }
 
+TEST(DateHistogramOfArraysTest, ADocumentCountsOnceWhereTheClocksGoBackAcrossMidnight) {
+  SearchFixture fixture;
+  // The local times are 23:59 and 00:00, and after the change 23:02 and 00:01.
+  fixture.index("1", R"({"when": [86340000, 86400000, 86520000, 90060000]})");
+  fixture.shard().refresh();
+  v1::ShardSearchRequest request;
+  auto& days = *request.add_aggregations()->mutable_date_histogram();
+  days.mutable_source()->set_field("when");
+  days.set_calendar_unit(v1::DAY);
+  days.mutable_time_zone()->add_offset_seconds(0);
+  days.mutable_time_zone()->add_transition_millis(86'460'000);
+  days.mutable_time_zone()->add_offset_seconds(-3600);
+
+  const auto counts = fixture.search(request).aggregations(0).histogram().doc_counts();
+
+  EXPECT_EQ(std::vector<uint64_t>(counts.begin(), counts.end()), (std::vector<uint64_t>{1, 1}));
+}
+
 TEST(DateRoundingTest, ARangeHasEachSecondOfAnHourThatTheClocksRepeat) {
   constexpr int64_t kHour = 3'600'000;
   v1::DateHistogramAggregation spec;
