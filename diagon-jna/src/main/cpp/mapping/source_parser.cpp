@@ -89,7 +89,7 @@ std::string to_strict_json(std::string_view json, bool& is_portable) {
   std::string strict;
   for (size_t at = 0; at < json.size();) {
     std::string_view lexeme = next_lexeme(json, at);
-    is_portable &= is_portable_lexeme(lexeme);
+    is_portable &= is_portable_lexeme(lexeme) && !(at == json.size() && lexeme.starts_with("//"));
     if (lexeme[0] == '"')
       append_paired(lexeme, strict);
     else if (begins_number(lexeme[0]))

@@ -19,7 +19,8 @@ class SourceParser {
   simdjson::simdjson_result<Json> parse(std::string_view source);
 
   // Whether clients read the last document as this parser does. Responses have its bytes as they are. False for a
-  // comment that is not UTF-8 or that a carriage return would end, and for a malformed number out of range.
+  // comment that is not UTF-8, that a carriage return would end or that has no end, and for a malformed number out of
+  // range.
   bool is_portable() const noexcept { return is_portable_; }
 
   // A string without its quotes, a number as the document spells it, or else the JSON of a value of the last document.

@@ -112,6 +112,13 @@ TEST_F(DocumentParserTest, NumbersKeepEveryBit) {
             (std::vector<int64_t>{5, 86'400'000, 1'582'974'000'123}));
 }
 
+TEST_F(DocumentParserTest, RefusesACommentThatWouldChangeAResponse) {
+  EXPECT_EQ(reason("{} // ends\n"), "");
+  EXPECT_EQ(reason("{ // ends\r\n} /* ends */"), "");
+  for (const char* source : {"{} // has no end", "{ // ends\r for clients\n}", "{ /* \xff */ }"})
+    EXPECT_EQ(reason(source), "failed to parse: a comment or a number is malformed") << source;
+}
+
 TEST_F(DocumentParserTest, MalformedValuesFailOnlyTheirDocument) {
   EXPECT_EQ(reason(R"({"long":"abc"})"),
             "failed to parse field [long] of type [long] in document with id '1'. Preview of field's value: 'abc'");
