@@ -295,7 +295,7 @@ int32_t diagon_shard_open(const uint8_t* path, int64_t path_length, const uint8_
   return guarded([&] {
     const auto decoded = decode<ShardConfig>(config, config_length);
     MemoryOwner::current = &MemoryOwner::of(decoded.owner(), decoded.index_name());
-    MemoryOwner::current->admit_definition();
+    MemoryOwner::admit_within_limit();
     decoded.committed() ? AllocationGuard::admit_call() : AllocationGuard::admit_growth();
     auto shard = [&] {
       const AllocationGuard guard(decoded.committed() ? AllocationGuard::Work::kEssential
@@ -442,7 +442,7 @@ int32_t diagon_shard_apply_mapping(diagon_shard shard, const uint8_t* mapping, i
     const auto decoded = decode<IndexMapping>(mapping, mapping_length);
     const bool is_newer = decoded.version() > target->schema()->mapping().version();
     is_newer ? AllocationGuard::admit_growth() : AllocationGuard::admit_call();
-    if (is_newer) MemoryOwner::current->admit_definition();
+    if (is_newer) MemoryOwner::admit_within_limit();
     target->apply_mapping(decoded);
   });
 }
@@ -451,7 +451,7 @@ int32_t diagon_shard_apply_analysis(diagon_shard shard, const uint8_t* analysis,
   return guarded([&] {
     AllocationGuard::admit_growth();
     const auto target = shards().get(shard);
-    MemoryOwner::current->admit_definition();
+    MemoryOwner::admit_within_limit();
     target->apply_analysis(decode<AnalysisSettings>(analysis, analysis_length));
   });
 }

@@ -90,9 +90,10 @@ void MemoryOwner::admit(Resource resource, uint64_t wanted, uint64_t factor_of_i
   if (others + needed > limit) throw std::bad_alloc();
 }
 
-void MemoryOwner::admit_definition(uint64_t wanted) const {
+void MemoryOwner::admit_within_limit(uint64_t wanted) {
   const uint64_t limit = native_memory::limit();
-  if (group_ != 0 && limit != 0 && (*of_group_)[kBytes] + wanted > limit) throw std::bad_alloc();
+  if (current == nullptr || current->group_ == 0 || limit == 0) return;
+  if ((*current->of_group_)[kBytes] + wanted > limit) throw std::bad_alloc();
 }
 
 void MemoryOwner::add(Resource resource, uint64_t amount) noexcept {

@@ -42,10 +42,10 @@ class MemoryOwner {
   // four times what is left to its group. For kOrdinals the index gets only twice, so that readers stop no writes.
   // For kWriteBuffers the same rule applies to the mapped files, because a buffer becomes one.
   void admit(MemoryCategory category, uint64_t wanted) const;
-  // Precedes a new definition of a shard, new tombstones of a view or a new opening of a segment, also of a replica:
-  // throws std::bad_alloc if the group would hold more than the whole limit. The masters only estimate definitions, and
-  // a primary knows only its own node. Group 0 has the indices without an owner, and always passes.
-  void admit_definition(uint64_t wanted = 0) const;
+  // Precedes a new definition of a shard, the new segments and tombstones of a view, and a new opening of a segment:
+  // throws std::bad_alloc if the current group would hold more than the whole limit. The masters only estimate
+  // definitions, and a primary knows only its own node. Group 0 has the indices without an owner, and always passes.
+  static void admit_within_limit(uint64_t wanted = 0);
   // A negative difference wraps around.
   void add(Resource resource, uint64_t amount) noexcept;
 

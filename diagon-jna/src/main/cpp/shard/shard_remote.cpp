@@ -1,5 +1,5 @@
 // Moves the segments of a shard between its directory and a bucket, or opens them again. Their content and their
-// deletions stay the same.
+// deletions stay the same. Each opening needs admission, because readers may keep the segment that it replaces.
 
 #include "shard/commit.h"
 #include "shard/remote_segment.h"
@@ -7,14 +7,6 @@
 #include "store/directory.h"
 
 namespace diagon {
-namespace {
-
-// Precedes each opening, because readers may keep the segments that it replaces.
-void admit_reopening() {
-  if (MemoryOwner::current != nullptr) MemoryOwner::current->admit_definition();
-}
-
-}  // namespace
 
 bool Shard::release_files(const v1::ShardView& uploaded) {
   const auto current = view();
@@ -25,7 +17,7 @@ bool Shard::release_files(const v1::ShardView& uploaded) {
   }
   load_heads(cache_, files);
   for (const v1::ViewFile& file : files) {
-    admit_reopening();
+    MemoryOwner::admit_within_limit();
     const auto core = open_remote(cache_, file);
     const std::lock_guard installing(install_mutex_);
     replace_core(core);
@@ -38,7 +30,7 @@ bool Shard::download_file() {
   const auto newest =
       std::find_if(current->segments.rbegin(), current->segments.rend(), std::mem_fn(&Segment::is_remote));
   if (newest == current->segments.rend()) return false;
-  admit_reopening();
+  MemoryOwner::admit_within_limit();
   const std::string &name = newest->core()->name(), path = segment_path(directory_, name);
   const std::string copy = download_copy(*newest->core());
   try {
@@ -63,7 +55,7 @@ void Shard::clear_fielddata(const std::string& field) {
   for (const Segment& segment : before->segments) {
     const SegmentCore& old = *segment.core();
     if (!is_loaded(old.fields()) && std::ranges::none_of(old.nested(), is_loaded, &NestedDocuments::fields)) continue;
-    admit_reopening();
+    MemoryOwner::admit_within_limit();
     auto core = segment.is_remote() ? open_remote(cache_, describe(old)) : nullptr;  // may wait for a bucket
     const std::lock_guard installing(install_mutex_);
     check_open();

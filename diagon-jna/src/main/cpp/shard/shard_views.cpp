@@ -107,10 +107,9 @@ void Shard::install(const v1::ShardView& description, const std::string& incomin
 
   const auto deletions =
       description.has_deletions() ? SectionFile::map(incoming + "/" + description.deletions().name()) : nullptr;
-  // A refusal fails the copy, so a view that adds no tombstones always passes.
+  // A refusal fails the copy, so a view that adds no tombstones and no segments always passes.
   const uint64_t added_bytes = deletions == nullptr ? 0 : tombstone_bytes(*deletions);
-  if (added_bytes > replaced_bytes && MemoryOwner::current != nullptr)
-    MemoryOwner::current->admit_definition(added_bytes - replaced_bytes);
+  if (added_bytes > replaced_bytes) MemoryOwner::admit_within_limit(added_bytes - replaced_bytes);
   std::vector<Tombstone> tombstones = deletions == nullptr ? std::vector<Tombstone>() : read_tombstones(*deletions);
   std::vector<std::shared_ptr<const SegmentCore>> cores;
   std::vector<v1::ViewFile> remote;
@@ -121,7 +120,11 @@ void Shard::install(const v1::ShardView& description, const std::string& incomin
   load_heads(cache_, remote);
   std::vector<Segment> segments;
   for (const v1::ViewFile& file : description.segments()) {
-    const auto core = cores[segments.size()] != nullptr ? cores[segments.size()] : open_remote(cache_, file);
+    auto core = cores[segments.size()];
+    if (core == nullptr) {
+      MemoryOwner::admit_within_limit();
+      core = open_remote(cache_, file);
+    }
     const Segment* known = has_base ? find_segment(current->segments, file.name()) : nullptr;
     Segment base = known != nullptr ? *known : Segment(core, nullptr);
     base.replace_core(core);
@@ -154,6 +157,7 @@ std::shared_ptr<const SegmentCore> Shard::adopt_segment(const std::string& incom
     if (file.has_location()) return nullptr;
     rename_file(segment_path(incoming, name), path);
   }
+  MemoryOwner::admit_within_limit();
   return std::make_shared<const SegmentCore>(name, SectionFile::map(path));
 }
 

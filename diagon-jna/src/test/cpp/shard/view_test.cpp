@@ -72,6 +72,25 @@ TEST(ViewTest, AReplicaRefusesTombstonesAboveTheLimitOfItsOwner) {
   MemoryOwner::current = nullptr;
 }
 
+TEST(ViewTest, AReplicaRefusesSegmentsAboveTheLimitOfItsOwner) {
+  Copy primary, replica;
+  for (int id = 0; id < 2; ++id) {
+    write_one(*primary.shard, std::to_string(id), "{}");
+    primary.shard->refresh();
+  }
+  MemoryOwner::current = &MemoryOwner::of(2, "index");
+
+  native_memory::set_limit(1);
+  EXPECT_THROW(replica.follow(*primary.shard), std::bad_alloc);
+  native_memory::set_limit(0);
+  EXPECT_NO_THROW(replica.follow(*primary.shard));
+
+  native_memory::set_limit(1);
+  EXPECT_NO_THROW(replica.follow(*primary.shard));
+  native_memory::set_limit(0);
+  MemoryOwner::current = nullptr;
+}
+
 TEST(ViewTest, CopiesStayEqualThroughMergesRestartsAndPromotions) {
   std::mt19937 random(test_seed());
   auto primary = std::make_unique<Copy>(), replica = std::make_unique<Copy>();
