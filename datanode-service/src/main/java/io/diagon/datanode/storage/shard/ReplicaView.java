@@ -17,7 +17,8 @@ public final class ReplicaView {
     private static final Duration REPEAT = Duration.ofMillis(500);
 
     private final IndexShard shard;
-    private volatile ShardView installed = ShardView.getDefaultInstance();
+    private volatile ShardView installed =
+            ShardView.newBuilder().setCheckpoint(-1).build();
     private volatile long term;
     private volatile boolean isStale;
     /** The term in which this copy has handed off its role; -1: none. */
@@ -29,7 +30,7 @@ public final class ReplicaView {
         this.shard = shard;
     }
 
-    /** The default instance until the first view is installed. */
+    /** A view without segments and operations until the first one is installed. */
     public ShardView installed() {
         return installed;
     }

@@ -103,6 +103,9 @@ class BucketTest {
                         .get("count")
                         .asInt())
                 .isEqualTo(5009);
+        rest.put("/empty", "{\"settings\": {\"number_of_replicas\": 0, \"number_of_search_replicas\": 1}}");
+        rest.get("/_cluster/health/empty?wait_for_active_shards=2");
+        rest.ok("DELETE", "/empty", "");
         cluster.killNode(SEARCH);
         rest.post("/logs/_doc?refresh=true", "{}");
         awaitCopies(rest, "p STARTED", "p STARTED");
