@@ -259,7 +259,7 @@ final class HttpConnection extends ChannelDuplexHandler implements ResponseChann
             if (request.decoderResult().isFailure()) {
                 throw invalid("the request line is not valid");
             }
-            long heap = 2 * headHeap + (long) URL_CHAR_BYTES * request.uri().length();
+            long heap = 2 * headHeap + (long) URL_CHAR_BYTES * request.uri().length() + login.heapBytes();
             if (isOfUser) {
                 if (heap > UNPAID_BYTES) {
                     started.body().memory().add(heap, "<http_request>");

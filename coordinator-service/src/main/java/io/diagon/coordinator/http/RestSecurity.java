@@ -54,6 +54,11 @@ public interface RestSecurity {
             return FairShare.NO_USER;
         }
 
+        /** The heap of the identity, unless the requests of its user share it. */
+        default int heapBytes() {
+            return 0;
+        }
+
         /** Whether the request goes to a route that needs no login. Its client keeps the limits of strangers. */
         default boolean isGuest() {
             return false;

@@ -41,6 +41,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -73,6 +74,13 @@ class HttpConnectionTest {
         @Override
         public Access authorize(Action action) {
             throw refusal;
+        }
+    }
+
+    private record Remote(int heapBytes) implements RestSecurity.Login {
+        @Override
+        public Access authorize(Action action) {
+            return Access.UNRESTRICTED;
         }
     }
 
@@ -344,11 +352,17 @@ class HttpConnectionTest {
 
     @Test
     void closesTheConnectionWithTheLargestUnfinishedHead() {
+        assertTheLargestOfThreeCloses(filler -> List.of("GET /" + filler));
+    }
+
+    private void assertTheLargestOfThreeCloses(Function<String, List<String>> reads) {
         List<EmbeddedChannel> channels = Stream.of(100, MAX_HEAD_BYTES * 2 / 3, MAX_HEAD_BYTES / 2)
                 .map(bytes -> {
                     EmbeddedChannel channel = new EmbeddedChannel(
                             new HttpServerCodec(MAX_HEAD_BYTES, MAX_HEAD_BYTES, 8192), new HttpConnection(connections));
-                    channel.writeInbound(Unpooled.copiedBuffer("GET /" + "a".repeat(bytes), StandardCharsets.US_ASCII));
+                    reads.apply("a".repeat(bytes))
+                            .forEach(read ->
+                                    channel.writeInbound(Unpooled.copiedBuffer(read, StandardCharsets.US_ASCII)));
                     return channel;
                 })
                 .toList();
@@ -370,6 +384,13 @@ class HttpConnectionTest {
     }
 
     @Test
+    void aRequestPaysForAnIdentityOfItsOwn() throws IOException {
+        slowLogin.complete(new Remote(2 * MEMORY_BYTES));
+        send("GET /guess HTTP/1.1\r\n\r\n");
+        assertThat(received(text -> text.contains("\r\n\r\n"))).startsWith("HTTP/1.1 429");
+    }
+
+    @Test
     void aUserPaysForTheHeadOfARequest() throws IOException {
         send("GET /now HTTP/1.1\r\n" + "a:b\r\n".repeat(10_000) + "\r\n");
         assertThat(received(text -> text.contains("\r\n\r\n"))).startsWith("HTTP/1.1 429");
@@ -383,20 +404,10 @@ class HttpConnectionTest {
 
     @Test
     void theLongLineOfAChunkCountsUntilItsConnectionEnds() {
-        List<EmbeddedChannel> channels = Stream.of(100, MAX_HEAD_BYTES * 2 / 3, MAX_HEAD_BYTES / 2)
-                .map(bytes -> {
-                    EmbeddedChannel channel = new EmbeddedChannel(
-                            new HttpServerCodec(MAX_HEAD_BYTES, MAX_HEAD_BYTES, 8192), new HttpConnection(connections));
-                    Stream.of(
-                                    "POST /echo HTTP/1.1\r\ntransfer-encoding: chunked\r\n\r\n",
-                                    "1;" + "a".repeat(bytes) + "\r\n \r\n",
-                                    "1\r\n \r\n")
-                            .forEach(part ->
-                                    channel.writeInbound(Unpooled.copiedBuffer(part, StandardCharsets.US_ASCII)));
-                    return channel;
-                })
-                .toList();
-        assertThat(channels).extracting(Channel::isOpen).containsExactly(true, false, true);
+        assertTheLargestOfThreeCloses(filler -> List.of(
+                "POST /echo HTTP/1.1\r\ntransfer-encoding: chunked\r\n\r\n",
+                "1;" + filler + "\r\n \r\n",
+                "1\r\n \r\n"));
     }
 
     @Test

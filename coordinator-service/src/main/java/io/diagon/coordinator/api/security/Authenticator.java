@@ -50,7 +50,6 @@ import org.springframework.util.function.SingletonSupplier;
  */
 public final class Authenticator implements AutoCloseable {
     private static final String TOKEN_REALM = "token";
-    /** A login counts a kilobyte, and the heap of its names and attributes. */
     private static final int CACHED_BYTES = 10 << 20;
 
     static final int MAX_BASIC_LENGTH = 1024;
@@ -188,9 +187,7 @@ public final class Authenticator implements AutoCloseable {
                     SingletonSupplier.of(() -> domains.get().certificates().map(CertificateNames::new))::obtain,
                     Caffeine.newBuilder()
                             .maximumWeight(CACHED_BYTES)
-                            .<Object, Login>weigher((_, login) -> 1024
-                                    + 4 * login.user.origin().getSerializedSize()
-                                    + login.user.privileges().heapBytes())
+                            .<Object, Login>weigher((_, login) -> login.user.heapBytes())
                             .executor(Runnable::run)
                             .build());
             logins = known;

@@ -370,6 +370,11 @@ public final class RequestLogins implements RestSecurity {
         }
 
         @Override
+        public int heapBytes() {
+            return user.isRemote() ? user.heapBytes() : 0;
+        }
+
+        @Override
         public void checkIndices(Access access, String indices) {
             access.checkExpression(state.get(), indices);
             if (!indices.isEmpty() && audit.isLogged(Objects.requireNonNull(action), request.method())) {

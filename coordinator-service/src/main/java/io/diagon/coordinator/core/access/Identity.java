@@ -4,6 +4,8 @@ import io.diagon.coordinator.core.access.resources.Resource;
 import io.diagon.coordinator.core.access.resources.ResourceKind;
 import io.diagon.coordinator.core.access.resources.SecuritySnapshot;
 import io.diagon.coordinator.core.access.resources.UserVariables;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
 import io.diagon.protocol.worker.ForwardedUser;
 import java.util.Collections;
 import java.util.List;
@@ -31,10 +33,22 @@ public record Identity(
         ForwardedUser origin) {
     public static final String INTERNAL = "internal";
     /** Begins the realm of a user of another cluster. */
-    static final String REMOTE = "remote:";
+    private static final String REMOTE = "remote:";
+
+    /** Requests, queues and caches of all nodes copy the principal, and no account pays for that. */
+    private static final int MAX_PRINCIPAL_LENGTH = 1024;
 
     /** Every client while security is off, and the coordinator itself. */
     public static final Identity UNRESTRICTED = of("", "", Privileges.ALL);
+
+    /** @throws SearchException UNAUTHENTICATED if the realm and the name are too long */
+    public Identity {
+        if (realm.length() + name.length() > MAX_PRINCIPAL_LENGTH) {
+            throw new SearchException(
+                    ErrorCode.UNAUTHENTICATED,
+                    "the name of a user may have [" + MAX_PRINCIPAL_LENGTH + "] characters with its realm");
+        }
+    }
 
     /** An identity that has privileges of its own instead of roles. */
     public static Identity of(String realm, String name, Privileges privileges) {
@@ -114,6 +128,16 @@ public record Identity(
                 attributes,
                 privileges.within(token.privileges),
                 origin.toBuilder().setApiToken(token.origin.getApiToken()).build());
+    }
+
+    /** Whether another cluster has named this user. It can name a new one in each request. */
+    public boolean isRemote() {
+        return realm.startsWith(REMOTE);
+    }
+
+    /** An estimate, with the names, the attributes and the privileges. */
+    public int heapBytes() {
+        return 1024 + 4 * origin.getSerializedSize() + 64 * backendRoles.size() + privileges.heapBytes();
     }
 
     /** Owns scrolls and points in time. Equal names in two realms are two users. */

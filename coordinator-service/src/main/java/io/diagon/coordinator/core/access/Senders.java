@@ -49,8 +49,6 @@ public final class Senders {
             }
         }
         // Another cluster can name any number of users, so together they get one share.
-        return user.realm().startsWith(Identity.REMOTE)
-                ? Sender.REMOTE_GROUP + user.name().split("[:\t]", 2)[0]
-                : "";
+        return user.isRemote() ? Sender.REMOTE_GROUP + user.name().split("[:\t]", 2)[0] : "";
     }
 }
