@@ -10,6 +10,8 @@ import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.CurrentUser;
+import io.diagon.memory.FairShare;
 import io.diagon.memory.MessageHeap;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
@@ -38,11 +40,18 @@ final class NativeCall implements AutoCloseable {
     private static final long MAX_ANSWER_BYTES =
             (long) Math.min(1 << 30, Runtime.getRuntime().maxMemory() * 0.4);
 
+    /** The copies of large requests. Each shard of a search has its own, before the engine can count it. */
+    private static final FairShare REQUEST_COPIES =
+            new FairShare(() -> Runtime.getRuntime().maxMemory() / 2);
+
     private final CallMemory.@Nullable Block block = CallMemory.borrow();
     /** For arguments that do not fit into the block. */
     private @Nullable Arena arena;
 
     private int used;
+    /** Of {@link #REQUEST_COPIES}. */
+    private long acquired;
+
     private boolean closed;
 
     /** A native function that reads a message at an address and writes its answer to {@code out}. */
@@ -101,6 +110,20 @@ final class NativeCall implements AutoCloseable {
         Space space = allocate(bytes.size());
         bytes.copyTo(space.buffer);
         return new Argument(space.address, bytes.size());
+    }
+
+    /** The argument of a call that only reads. Fails with {@code CIRCUIT_BREAKING} if its user has too many copies. */
+    Argument request(ByteString bytes) {
+        if (bytes.size() >= NativeInput.LARGE_BYTES) {
+            if (!REQUEST_COPIES.tryAcquireOrAlone(CurrentUser.name(), bytes.size())) {
+                throw new SearchException(
+                        ErrorCode.CIRCUIT_BREAKING,
+                        "Data too large, too many shards search with a request of [" + bytes.size()
+                                + "] bytes at once; lower [max_concurrent_shard_requests]");
+            }
+            acquired += bytes.size();
+        }
+        return argument(bytes);
     }
 
     Argument argument(String text) {
@@ -204,6 +227,9 @@ final class NativeCall implements AutoCloseable {
         closed = true;
         if (arena != null) {
             arena.close();
+        }
+        if (acquired > 0) {
+            REQUEST_COPIES.release(CurrentUser.name(), acquired);
         }
         if (block != null) {
             CallMemory.release(block);

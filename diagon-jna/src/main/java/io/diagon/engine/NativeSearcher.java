@@ -24,7 +24,7 @@ final class NativeSearcher implements EngineSearcher {
     @Override
     public ByteString search(ByteString request, int ordinal, long timeoutMillis, Cancellation cancellation) {
         try (NativeCall call = new NativeCall()) {
-            NativeCall.Argument bytes = call.argument(request);
+            NativeCall.Argument bytes = call.request(request);
             NativeCall.Result answer = call.answer();
             NativeCall.check(NativeTexts.readingPages(() -> DiagonLibrary.diagon_search(
                     searcher,
@@ -50,7 +50,7 @@ final class NativeSearcher implements EngineSearcher {
     @Override
     public ByteString fetch(ByteString fetchSpec, int[] docs, Cancellation cancellation) {
         try (NativeCall call = new NativeCall()) {
-            NativeCall.Argument spec = call.argument(fetchSpec);
+            NativeCall.Argument spec = call.request(fetchSpec);
             NativeCall.Argument numbers = call.argument(docs);
             NativeCall.Result answer = call.answer();
             NativeCall.check(NativeTexts.readingPages(() -> DiagonLibrary.diagon_fetch(
@@ -70,7 +70,7 @@ final class NativeSearcher implements EngineSearcher {
     @Override
     public ByteString statistics(ByteString request, Cancellation cancellation) {
         try (NativeCall call = new NativeCall()) {
-            NativeCall.Argument bytes = call.argument(request);
+            NativeCall.Argument bytes = call.request(request);
             NativeCall.Result answer = call.answer();
             NativeCall.check(DiagonLibrary.diagon_statistics(
                     searcher, bytes.address(), bytes.length(), cancellation.address(), answer.address()));

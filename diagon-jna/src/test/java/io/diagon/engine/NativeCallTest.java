@@ -3,6 +3,7 @@ package io.diagon.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.MemoryAccount;
@@ -61,6 +62,22 @@ class NativeCallTest {
                             SearchException.class,
                             failure -> assertThat(failure.code()).isEqualTo(ErrorCode.CIRCUIT_BREAKING))
                     .hasMessageContaining("data for [<engine_answer>]");
+        }
+    }
+
+    @Test
+    void theCopiesOfARequestStayBelowTheSizeOfTheHeap() {
+        ByteString request = ByteString.copyFrom(new byte[16 << 20]);
+        try (NativeCall call = new NativeCall()) {
+            assertThatThrownBy(() -> {
+                        for (long bytes = 0; bytes < Runtime.getRuntime().maxMemory(); bytes += request.size()) {
+                            call.request(request);
+                        }
+                    })
+                    .hasMessageContaining("too many shards");
+        }
+        try (NativeCall call = new NativeCall()) {
+            assertThat(call.request(request).length()).isEqualTo(request.size());
         }
     }
 

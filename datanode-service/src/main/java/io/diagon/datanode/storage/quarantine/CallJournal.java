@@ -1,5 +1,6 @@
 package io.diagon.datanode.storage.quarantine;
 
+import com.google.protobuf.ByteString;
 import io.diagon.cluster.ShardKey;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -74,6 +75,11 @@ public final class CallJournal {
         Request NONE = output -> {};
 
         void writeTo(OutputStream output) throws IOException;
+
+        /** {@link ByteString#writeTo} would copy the whole request for each call. */
+        static Request of(ByteString encoded) {
+            return encoded.substring(0, Math.min(encoded.size(), REQUEST_BYTES))::writeTo;
+        }
     }
 
     /**

@@ -241,18 +241,24 @@ public final class JournaledEngines implements EngineProvider {
             public ByteString search(ByteString request, int ordinal, long timeoutMillis, Cancellation cancellation) {
                 return calls.make(
                         Phase.SEARCH,
-                        request::writeTo,
+                        CallJournal.Request.of(request),
                         () -> searcher.search(request, ordinal, timeoutMillis, cancellation));
             }
 
             @Override
             public ByteString fetch(ByteString fetchSpec, int[] docs, Cancellation cancellation) {
-                return calls.make(Phase.FETCH, fetchSpec::writeTo, () -> searcher.fetch(fetchSpec, docs, cancellation));
+                return calls.make(
+                        Phase.FETCH,
+                        CallJournal.Request.of(fetchSpec),
+                        () -> searcher.fetch(fetchSpec, docs, cancellation));
             }
 
             @Override
             public ByteString statistics(ByteString request, Cancellation cancellation) {
-                return calls.make(Phase.STATISTICS, request::writeTo, () -> searcher.statistics(request, cancellation));
+                return calls.make(
+                        Phase.STATISTICS,
+                        CallJournal.Request.of(request),
+                        () -> searcher.statistics(request, cancellation));
             }
 
             @Override

@@ -56,7 +56,10 @@ class CrashLoopDetectorTest {
     @Test
     void longRequestIsDescribedByItsBeginning() throws IOException {
         CallJournal journal = CallJournal.begin(data.resolve("calls"), data.resolve("report"));
-        journal.enter(new CallJournal.Entry(SHARD), Phase.SEARCH, search("x".repeat(5000))::writeTo);
+        journal.enter(
+                new CallJournal.Entry(SHARD),
+                Phase.SEARCH,
+                CallJournal.Request.of(search("x".repeat(5000)).toByteString()));
         WriteBatch.Builder batch = WriteBatch.newBuilder();
         for (int i = 0; i < 1000; i++) {
             batch.addOperations(WriteOperation.newBuilder().setSource(ByteString.copyFromUtf8("{\"a\": 1}")));
