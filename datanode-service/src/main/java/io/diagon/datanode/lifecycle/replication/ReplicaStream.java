@@ -122,7 +122,10 @@ final class ReplicaStream implements AutoCloseable {
             throw cause;
         }
         if (!underWay.isEmpty() && System.nanoTime() - lastProgress > timeout.toNanos()) {
-            throw new SearchException(ErrorCode.RECEIVE_TIMEOUT, "copy did not answer in time");
+            SearchException late = new SearchException(ErrorCode.RECEIVE_TIMEOUT, "copy did not answer in time");
+            failure = late;
+            requests.onError(late); // a normal end would keep the unsent requests, which nothing counts any more
+            throw late;
         }
         return null;
     }
