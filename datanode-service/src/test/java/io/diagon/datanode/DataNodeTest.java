@@ -43,6 +43,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -116,17 +117,19 @@ class DataNodeTest extends ReplicatedShardFixture {
         assertThat(get(node, "1").getVersion()).isEqualTo(2);
     }
 
-    @Test
-    void aBulkLogsLargeDefinitionsBeforeItGoesOn() throws Exception {
+    private void wrapEngines(UnaryOperator<ShardEngine> wrap) {
         EngineProvider plain = engines;
-        List<Long> loggedBeforeWrites = new CopyOnWriteArrayList<>();
-        AtomicReference<Copy> node = new AtomicReference<>();
         engines = Reflection.newProxy(EngineProvider.class, (_, method, arguments) -> {
             Object result = method.invoke(plain, arguments);
-            return result instanceof ShardEngine engine
-                    ? withLargeDefinitions(engine, () -> loggedBeforeWrites.add(loggedOperations(node.get())))
-                    : result;
+            return result instanceof ShardEngine engine ? wrap.apply(engine) : result;
         });
+    }
+
+    @Test
+    void aBulkLogsLargeDefinitionsBeforeItGoesOn() throws Exception {
+        List<Long> loggedBeforeWrites = new CopyOnWriteArrayList<>();
+        AtomicReference<Copy> node = new AtomicReference<>();
+        wrapEngines(engine -> withLargeDefinitions(engine, () -> loggedBeforeWrites.add(loggedOperations(node.get()))));
         node.set(startPrimary("a", "p"));
         bulk(node.get(), index("0", "sea"));
 
@@ -185,11 +188,7 @@ class DataNodeTest extends ReplicatedShardFixture {
         bulk(node, index("1", "new"), delete("2"));
         copy(temporary.resolve("a"), temporary.resolve("b"));
         node.node().close();
-        EngineProvider plain = engines;
-        engines = Reflection.newProxy(EngineProvider.class, (_, method, arguments) -> {
-            Object result = method.invoke(plain, arguments);
-            return replaysInParts && result instanceof ShardEngine engine ? returningAfterOneOperation(engine) : result;
-        });
+        wrapEngines(engine -> replaysInParts ? returningAfterOneOperation(engine) : engine);
 
         Copy restarted = start("b");
         master.reopen(restarted.id(), "p");

@@ -145,10 +145,13 @@ class LoginTest extends SecureClusterTest {
         user.ok("GET", "/_data_stream/a*", "");
     }
 
+    private RestClient metricsClient() {
+        return new RestClient("http://127.0.0.1:" + addresses.ports().get(6));
+    }
+
     @Test
     void plainTextPortsHaveOnlyProbesAndMetrics() throws Exception {
-        RestClient metrics =
-                new RestClient("http://127.0.0.1:" + addresses.ports().get(6));
+        RestClient metrics = metricsClient();
         assertThat(metrics.text("GET", "/actuator/opensearch", "")).contains("opensearch_cluster_status");
         assertThat(metrics.text("GET", "/actuator/prometheus", ""))
                 .contains("diagon_certificate_expiry_timestamp_seconds");
@@ -166,8 +169,7 @@ class LoginTest extends SecureClusterTest {
     @CsvSource({"90, 200", "110, 400"})
     void bothPortsLimitTheNumberOfHeaders(int count, int status) {
         String[] headers = IntStream.range(0, 2 * count).mapToObj(i -> "h" + i).toArray(String[]::new);
-        RestClient metrics =
-                new RestClient("http://127.0.0.1:" + addresses.ports().get(6));
+        RestClient metrics = metricsClient();
         Client client = new Client(
                 Stream.concat(ADMIN.headers().stream(), Stream.of(headers)).toList());
 
@@ -185,7 +187,7 @@ class LoginTest extends SecureClusterTest {
                         .write("GET /actuator/prometheus HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.UTF_8));
             }
         }
-        RestClient metrics = new RestClient("http://127.0.0.1:" + port);
+        RestClient metrics = metricsClient();
 
         Poll.until(
                 "a scrape passes",
