@@ -4,9 +4,7 @@ import com.google.common.collect.Maps;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.AllocationDecision;
 import io.diagon.protocol.cluster.Node;
-import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.ShardRouting;
-import io.diagon.settings.ClusterSettings;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -21,25 +19,12 @@ import java.util.stream.Stream;
 final class FilterDecider extends AllocationDecider {
     private static final Pattern FILTER = Pattern.compile("(require|include|exclude)\\.(.+)");
 
-    /**
-     * {@code cluster.max_shards_per_node} limits only the sum over all nodes, and each copy takes heap. So the filters
-     * of an index fill a node to at most this multiple. A lower one would hinder tiers of different sizes.
-     */
-    private static final long MAX_IMBALANCE = 2;
-
     FilterDecider() {
         super("filter");
     }
 
     @Override
     AllocationDecision canAllocate(AllocationRound round, MutableIndexRouting index, ShardRouting copy, Node node) {
-        int count = round.counts().onNode(node.getId());
-        if (count >= MAX_IMBALANCE * round.settings().get(ClusterSettings.MAX_SHARDS_PER_NODE)
-                && round.state().nodesWith(NodeRole.DATA).stream()
-                        .anyMatch(other -> mismatch(index, other).isPresent())) {
-            return no("the index has allocation filters, and this node has [" + count + "] shards, at least ["
-                    + MAX_IMBALANCE + "] times [" + ClusterSettings.MAX_SHARDS_PER_NODE.name() + "]");
-        }
         return matchFilters(round, index, node);
     }
 
@@ -50,13 +35,9 @@ final class FilterDecider extends AllocationDecider {
 
     private AllocationDecision matchFilters(AllocationRound round, MutableIndexRouting index, Node node) {
         return mismatch(round.settings().all(), "cluster.routing.allocation.", node)
-                .or(() -> mismatch(index, node))
+                .or(() -> mismatch(index.metadata().getSettingsMap(), "index.routing.allocation.", node))
                 .map(this::no)
                 .orElseGet(this::yes);
-    }
-
-    private static Optional<String> mismatch(MutableIndexRouting index, Node node) {
-        return mismatch(index.metadata().getSettingsMap(), "index.routing.allocation.", node);
     }
 
     /** The first filter that excludes the node; empty if the node passes all filters. */

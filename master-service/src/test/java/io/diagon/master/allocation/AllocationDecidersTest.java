@@ -72,20 +72,6 @@ class AllocationDecidersTest {
     }
 
     @Test
-    void theFiltersOfAnIndexCannotPutTheShardsOfAllNodesOnOne() {
-        cluster.join("a", "b", "c", "d");
-        cluster.set("cluster.max_shards_per_node", "2");
-        cluster.create("films", 8, 0);
-        cluster.allocateAll();
-
-        cluster.setIndex("films", "index.routing.allocation.require._name", "a");
-        cluster.allocateAll();
-
-        assertThat(cluster.byNode("films")).containsEntry("a", 4L);
-        assertThat(cluster.byState("films")).containsOnly(Map.entry(State.STARTED, 8L));
-    }
-
-    @Test
     void copiesOfAShardAvoidEachOthersHost() {
         cluster.join("a", Map.of("host", "one")).join("b", Map.of("host", "one"));
         cluster.set("cluster.routing.allocation.same_shard.host", "true");
