@@ -3,6 +3,7 @@
 #include <deque>
 #include <numeric>
 
+#include "diagon/v1/restriction.pb.h"
 #include "query/knn_search.h"
 #include "query/script/script.h"
 #include "search/searcher.h"
@@ -22,6 +23,12 @@ const ShardSnapshot* remote_shard(const Snapshot& shard, const QueryContext& con
   if (NoDiskWait::is_active() || has_script_host() || context.profiler != nullptr) return nullptr;
   const auto* all = dynamic_cast<const ShardSnapshot*>(&shard);
   return all != nullptr && std::ranges::any_of(all->segments(), &Segment::is_remote) ? all : nullptr;
+}
+
+// Trials know no restriction, so their time would tell whether the query matches hidden values.
+bool hides_anything(const v1::ShardSearchRequest& request) {
+  v1::ReadRestriction restriction;
+  return !restriction.ParseFromString(request.restriction()) || restriction.has_documents() || restriction.has_fields();
 }
 
 bool try_phase(const QueryContext& context, const SearchPhase& phase) {
@@ -56,7 +63,7 @@ void trial(const Snapshot& snapshot, const QueryContext& of_shard, const v1::Sha
 void query_with_prefetch(const Snapshot& shard, const QueryContext& context, const v1::ShardSearchRequest& request,
                          const SearchPhase& query) {
   const ShardSnapshot* all = remote_shard(shard, context);
-  if (all == nullptr) return query(context);
+  if (all == nullptr || hides_anything(request)) return query(context);
   if (try_phase(context, query)) return;
   std::deque<ShardSnapshot> singles;
   for (const Segment& segment : all->segments())

@@ -5,6 +5,7 @@
 #include <thread>
 
 #include "base/error.h"
+#include "diagon/v1/restriction.pb.h"
 #include "diagon/v1/search.pb.h"
 #include "search/search.h"
 #include "shard/commits.h"
@@ -23,6 +24,7 @@ class RemoteSegmentTest : public testing::Test {
  protected:
   bool load(uint64_t ticket, const BlobRange& range) {
     std::string bytes = blobs.at(range.blob).substr(range.offset, range.bytes);
+    ++loads;
     if (damaged_reads > 0 && damaged_reads-- > 0) bytes[0] ^= 1;
     is_down ? cache->fail(ticket, "down") : cache->finish(ticket, bytes);
     return true;
@@ -68,6 +70,7 @@ class RemoteSegmentTest : public testing::Test {
   std::map<std::string, std::string> blobs;
   bool is_down = false;
   int damaged_reads = 0;
+  std::atomic<int> loads = 0;
   TemporaryDirectory directory, cache_directory;
   std::shared_ptr<PageCache> cache =
       std::make_shared<PageCache>(PageCache::Options{cache_directory.path(), 0, 1 << 30, Pages::kBytes},
@@ -115,6 +118,34 @@ TEST_F(RemoteSegmentTest, ConcurrentSearchesStayEqualUnderEviction) {
   cache->trim(0);
   EXPECT_EQ(cache->stats().bytes, 0u);
   EXPECT_TRUE(std::filesystem::is_empty(cache_directory.path()));
+}
+
+TEST_F(RemoteSegmentTest, ASearchLoadsNoPageForAHiddenField) {
+  fill();
+  upload_and_release();
+  v1::ReadRestriction restriction;
+  restriction.mutable_fields()->add_mapped("n");
+  auto loads_for = [&](const std::string& hidden) {
+    v1::ShardSearchRequest request;
+    request.set_restriction(restriction.SerializeAsString());
+    for (const std::string& field : {std::string("n"), hidden}) {
+      auto& count = *request.add_aggregations();
+      count.set_name(field);
+      count.mutable_terms()->mutable_source()->set_field(field);
+      count.mutable_terms()->set_size(1);
+      count.mutable_terms()->set_shard_size(1);
+    }
+    cache->trim(0);
+    loads = 0;
+    const CachePin pin;
+    search(*shard->snapshot(), request.SerializeAsString(), 0, 0, nullptr);
+    return loads.load();
+  };
+  loads_for("unmapped");  // opens the column
+
+  const int without = loads_for("unmapped");
+  EXPECT_GT(without, 0);
+  EXPECT_EQ(loads_for("k"), without);
 }
 
 TEST_F(RemoteSegmentTest, ADamagedPageIsLoadedAgainAndAFailureLeavesTheShardIntact) {
