@@ -8,6 +8,7 @@ import io.diagon.coordinator.core.worker.NodeProcesses;
 import io.diagon.memory.Ledger;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.tracing.Tracing;
+import io.diagon.worker.Supervisor;
 import io.diagon.worker.Worker;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.Gauge;
@@ -33,6 +34,8 @@ import reactor.netty.resources.LoopResources;
 class RestConfiguration {
     /** The share of the heap that request bodies may use. */
     private static final double BODY_SHARE = 0.4;
+    /** Large bodies flow through a front. Its small heap also needs room for the cluster state and its changes. */
+    private static final double BODY_SHARE_OF_FRONT = 0.25;
 
     @Bean
     RestRoutes restRoutes(List<RestEndpoint> endpoints) {
@@ -52,9 +55,10 @@ class RestConfiguration {
             MeterRegistry meters,
             RequestBreaker breaker,
             Ledger ledger,
+            @Nullable Supervisor workers,
             @Value("${diagon.http.max-content-length:100MB}") DataSize maxContentLength) {
 
-        long limit = (long) (Runtime.getRuntime().maxMemory() * BODY_SHARE);
+        long limit = (long) (Runtime.getRuntime().maxMemory() * (workers == null ? BODY_SHARE : BODY_SHARE_OF_FRONT));
         RequestBodies bodies = new RequestBodies(
                 maxContentLength.toBytes(), ledger.share(Ledger.Item.BODY_BYTES, () -> limit), breaker);
         Gauge.builder("diagon.rest.in.flight.bytes", bodies, RequestBodies::inFlightBytes)

@@ -16,7 +16,7 @@ public record StoredObjects(TreePMap<String, TreePMap<String, StoredObject>> byK
     static StoredObjects of(ClusterStateMessage state, StoredObjects earlier) {
         StoredObjects all = NONE;
         for (StoredObject object : StoredObject.allOf(state).toList()) {
-            all = all.with(earlier.replacedBy(object).filter(object::equals).orElse(object), true);
+            all = all.with(earlier.sharing(object), true);
         }
         return all;
     }
@@ -42,6 +42,11 @@ public record StoredObjects(TreePMap<String, TreePMap<String, StoredObject>> byK
     /** The object with the kind and the name of the other. */
     public Optional<StoredObject> replacedBy(StoredObject other) {
         return Optional.ofNullable(byName(other.kind()).get(other.name()));
+    }
+
+    /** An equal object, which is one of these if possible. */
+    StoredObject sharing(StoredObject object) {
+        return replacedBy(object).filter(object::equals).orElse(object);
     }
 
     StoredObjects after(ClusterRecord record) {

@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.diagon.protocol.cluster.AliasMetadata;
+import io.diagon.protocol.cluster.ClusterStateMessage;
 import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.cluster.IndexTemplate;
+import io.diagon.protocol.cluster.StateChange;
 import io.diagon.protocol.cluster.WatchStateResponse;
 import io.diagon.protocol.record.RecordBatch;
 import java.lang.ref.Reference;
@@ -55,6 +58,27 @@ class OldDefinitionsTest {
 
         assertThat(old.held()).isEmpty();
         Reference.reachabilityFence(held);
+    }
+
+    @Test
+    void theParserOfAWholeStateKeepsNoSecondCopy() {
+        ClusterStateMessage.Builder message = with(current, "a", 1).toMessage().toBuilder()
+                .putPersistentSettings("a", "b")
+                .putPersistentSettings("c", "d")
+                .addTemplates(IndexTemplate.newBuilder().setName("template"));
+        ClusterState known = ClusterState.of(message.build());
+        WatchStateResponse sent = WatchStateResponse.newBuilder()
+                .setState(message.addTemplates(IndexTemplate.newBuilder().setName("new")))
+                .addChanges(StateChange.newBuilder().setVersion(7))
+                .setClusterUuid("cluster")
+                .build();
+        StateUpdateParser parser = new StateUpdateParser(known);
+
+        WatchStateResponse parsed = parser.parse(sent.toByteString().newInput());
+
+        assertThat(parsed).isEqualTo(sent);
+        assertThat(parsed.getState().getIndices(0)).isSameAs(sent.getState().getIndices(0));
+        assertThat(parsed.getState().getTemplates(0)).isSameAs(sent.getState().getTemplates(0));
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.diagon.worker;
 import com.google.common.util.concurrent.Uninterruptibles;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import com.google.protobuf.UnsafeByteOperations;
 import io.diagon.error.ErrorCode;
@@ -87,6 +88,23 @@ public final class FrameSocket implements AutoCloseable {
         flush();
     }
 
+    /** Like {@link #send}, without an encoded copy of the whole message on the heap. */
+    public synchronized void sendLarge(MessageLite frame) throws IOException {
+        put(frame.getSerializedSize(), ByteString.EMPTY);
+        frame.writeTo(new OutputStream() {
+            @Override
+            public void write(int one) throws IOException {
+                write(new byte[] {(byte) one}, 0, 1);
+            }
+
+            @Override
+            public void write(byte[] bytes, int from, int count) throws IOException {
+                put(UnsafeByteOperations.unsafeWrap(bytes, from, count));
+            }
+        });
+        flush();
+    }
+
     /** The frame leaves with the next one, which saves waking the other side twice. */
     public synchronized void sendLater(ByteString frame) throws IOException {
         put(frame.size(), frame);
@@ -103,6 +121,10 @@ public final class FrameSocket implements AutoCloseable {
             flush();
         }
         out.putInt(length);
+        put(frame);
+    }
+
+    private void put(ByteString frame) throws IOException {
         if (frame.size() <= out.remaining()) {
             frame.copyTo(out);
             return;

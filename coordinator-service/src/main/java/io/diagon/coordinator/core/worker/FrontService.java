@@ -45,8 +45,7 @@ public record FrontService(
         return FrameSocket.listen(
                 socketIn(directory),
                 Thread.ofVirtual().factory(),
-                socket -> socket.send(answer(FrontRequest.parseFrom(socket.receive(MAX_REQUEST_BYTES)))
-                        .toByteString()));
+                socket -> socket.sendLarge(answer(FrontRequest.parseFrom(socket.receive(MAX_REQUEST_BYTES)))));
     }
 
     private FrontResponse answer(FrontRequest request) {

@@ -1,6 +1,7 @@
 package io.diagon.datanode.lifecycle.cluster;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.StateUpdateParser;
 import io.diagon.error.SearchException;
 import io.diagon.membership.LeaderClient;
 import io.diagon.membership.Membership;
@@ -90,7 +91,7 @@ public final class ClusterStateWatcher implements AutoCloseable {
                     .setWaitMillis(POLL.toMillis())
                     .build();
             WatchStateResponse response = master.call(POLL.plus(RESPONSE_TIME), Duration.ZERO, stub -> {
-                WatchStateResponse answer = stub.watchState(request);
+                WatchStateResponse answer = new StateUpdateParser(known).watch(stub, request);
                 // After a pause, the answer may come from masters that are lost. Their successors would refuse this
                 // node for it.
                 return Objects.requireNonNull(stub.getCallOptions().getDeadline())

@@ -1,6 +1,7 @@
 package io.diagon.coordinator.core.access.resources;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.StateUpdateParser;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.error.SearchException;
 import io.diagon.membership.LeaderClient;
@@ -11,6 +12,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,7 +24,7 @@ public final class SecuritySource implements ClusterStateWatcher.Source, AutoClo
     /** Time for the response, in addition to the time that the master may hold the poll. */
     private static final Duration RESPONSE_TIME = Duration.ofSeconds(5);
 
-    private final Function<WatchStateRequest, WatchStateResponse> poll;
+    private final BiFunction<ClusterState, WatchStateRequest, WatchStateResponse> poll;
     private final Runnable disconnect;
     private final AtomicBoolean hasFailed = new AtomicBoolean();
     private volatile SecuritySnapshot current = new SecuritySnapshot(SecurityState.getDefaultInstance());
@@ -30,14 +32,16 @@ public final class SecuritySource implements ClusterStateWatcher.Source, AutoClo
     private String clusterUuid = "";
 
     public SecuritySource(LeaderClient masters) {
-        this.poll = request -> masters.call(
-                RESPONSE_TIME.plusMillis(request.getWaitMillis()), Duration.ZERO, stub -> stub.watchState(request));
+        this.poll = (known, request) -> masters.call(
+                RESPONSE_TIME.plusMillis(request.getWaitMillis()),
+                Duration.ZERO,
+                stub -> new StateUpdateParser(known).watch(stub, request));
         this.disconnect = masters::close;
     }
 
     /** For a worker, which polls its front. */
     public SecuritySource(Function<WatchStateRequest, WatchStateResponse> front) {
-        this.poll = front;
+        this.poll = (_, request) -> front.apply(request);
         this.disconnect = () -> {};
     }
 
@@ -59,7 +63,7 @@ public final class SecuritySource implements ClusterStateWatcher.Source, AutoClo
                 .build();
         WatchStateResponse response;
         try {
-            response = poll.apply(request);
+            response = poll.apply(known, request);
         } catch (SearchException failure) {
             if (!hasFailed.getAndSet(true)) {
                 LOG.warn("no master responds: {}", failure.getMessage());
