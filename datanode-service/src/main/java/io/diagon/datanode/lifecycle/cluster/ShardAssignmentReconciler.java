@@ -62,6 +62,12 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
 
     private static final long STAYS_OPEN_NANOS = Duration.ofSeconds(2).toNanos();
 
+    /**
+     * An open copy takes about 30 KB of heap. The masters limit only the sum over all nodes, and filters or splits can
+     * put all copies of an owner on one.
+     */
+    private static final long MAX_COPIES = Runtime.getRuntime().maxMemory() / 2 / (30 << 10);
+
     private final String nodeId;
     private final AppliedState state;
     private final ShardStore store;
@@ -221,6 +227,13 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
         registry.put(shard);
         shard.onStarted(() -> reconcile(Set.of(key)));
         inBackground(key, executorOf(open), () -> {
+            if (!registry.hasRoom(shard.owner(), MAX_COPIES)) {
+                shard.fail(new SearchException(
+                        ErrorCode.CIRCUIT_BREAKING,
+                        "the heap of this node has room for [" + MAX_COPIES + "] shards"
+                                + FairShare.describeShare(shard.owner())));
+                return;
+            }
             if (open.salvage()) {
                 Salvage.allow(shard, opening.source());
             }

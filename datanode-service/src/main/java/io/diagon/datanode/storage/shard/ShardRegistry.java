@@ -3,6 +3,7 @@ package io.diagon.datanode.storage.shard;
 import io.diagon.cluster.ShardKey;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.FairShare;
 import io.diagon.protocol.common.ShardId;
 import java.util.Collection;
 import java.util.List;
@@ -14,6 +15,22 @@ import org.jspecify.annotations.Nullable;
 public final class ShardRegistry {
     private final ConcurrentMap<ShardKey, IndexShard> shards = new ConcurrentHashMap<>();
     private volatile boolean hasNodeLeft;
+
+    /**
+     * Whether the owner may open one more copy: it gets a {@link FairShare} of the limit. Indices without an owner
+     * always may.
+     */
+    public boolean hasRoom(String owner, long maxCopies) {
+        if (owner.isEmpty() || FairShare.allows(shards.size() + 1L, maxCopies - shards.size() - 1)) {
+            return true;
+        }
+        List<IndexShard> open = shards.values().stream()
+                .filter(shard ->
+                        shard.state() != ShardState.CREATED && !shard.state().isClosedOrFailed())
+                .toList();
+        long own = open.stream().filter(shard -> shard.owner().equals(owner)).count();
+        return FairShare.allows(own + 1, maxCopies - open.size() - 1);
+    }
 
     /** Replaces an earlier opening of the same shard, and does not close it. */
     public void put(IndexShard shard) {
