@@ -3,7 +3,9 @@ package io.diagon.files;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,15 +19,23 @@ import java.util.zip.CRC32C;
 public final class DurableFiles {
     private DurableFiles() {}
 
+    /** Writes the bytes of a file. It does not close the stream. */
+    @FunctionalInterface
+    public interface Content {
+        void writeTo(OutputStream output) throws IOException;
+    }
+
     /** Replaces the content. After a crash the file has either the old or the new content. */
     public static void replace(Path file, byte[] content) throws IOException {
+        replace(file, output -> output.write(content));
+    }
+
+    /** The same for content that is not in memory as a whole. */
+    public static void replace(Path file, Content content) throws IOException {
         Path temporary = file.resolveSibling(file.getFileName() + ".tmp");
         try (FileChannel channel = FileChannel.open(
                 temporary, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.TRUNCATE_EXISTING)) {
-            ByteBuffer buffer = ByteBuffer.wrap(content);
-            while (buffer.hasRemaining()) {
-                channel.write(buffer);
-            }
+            content.writeTo(Channels.newOutputStream(channel));
             channel.force(true);
         }
         Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);

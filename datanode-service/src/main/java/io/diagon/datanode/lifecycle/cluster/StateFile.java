@@ -1,14 +1,20 @@
 package io.diagon.datanode.lifecycle.cluster;
 
-import com.google.protobuf.CodedOutputStream;
 import io.diagon.cluster.ClusterState;
 import io.diagon.files.DurableFiles;
 import io.diagon.protocol.cluster.WatchStateResponse;
+import java.io.BufferedOutputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.zip.CRC32C;
+import java.util.zip.CheckedOutputStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -68,20 +74,17 @@ public final class StateFile {
     public void write(ClusterState state) {
         WatchStateResponse update = state.updateFor(room > 0 ? written.clusterUuid() : "", written.version())
                 .build();
-        int length = update.getSerializedSize();
-        byte[] record = new byte[2 * Integer.BYTES + length];
+        long bytes = 2L * Integer.BYTES + update.getSerializedSize();
         try {
-            update.writeTo(CodedOutputStream.newInstance(record, 2 * Integer.BYTES, length));
-            ByteBuffer.wrap(record)
-                    .putInt(length)
-                    .putInt(DurableFiles.checksum(
-                            ByteBuffer.wrap(record, 2 * Integer.BYTES, length).slice()));
             if (update.hasState()) {
-                DurableFiles.replace(file, record);
-                room = record.length;
+                DurableFiles.replace(file, output -> writeRecord(update, output));
+                room = bytes;
             } else {
-                Files.write(file, record, StandardOpenOption.APPEND, StandardOpenOption.DSYNC);
-                room -= record.length;
+                try (FileChannel channel = FileChannel.open(file, StandardOpenOption.APPEND)) {
+                    writeRecord(update, Channels.newOutputStream(channel));
+                    channel.force(false);
+                }
+                room -= bytes;
             }
             written = state;
             isDamaged = false;
@@ -89,5 +92,16 @@ public final class StateFile {
             room = 0;
             LOG.warn("cluster state can not be stored [{}]", file, e);
         }
+    }
+
+    /** Encodes the update twice, because the heap may have no room for a copy of a large state. */
+    private static void writeRecord(WatchStateResponse update, OutputStream file) throws IOException {
+        CRC32C checksum = new CRC32C();
+        update.writeTo(new CheckedOutputStream(OutputStream.nullOutputStream(), checksum));
+        DataOutputStream output = new DataOutputStream(new BufferedOutputStream(file));
+        output.writeInt(update.getSerializedSize());
+        output.writeInt((int) checksum.getValue());
+        update.writeTo(output);
+        output.flush();
     }
 }
