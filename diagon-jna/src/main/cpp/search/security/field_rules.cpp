@@ -42,7 +42,7 @@ class FieldRules::SourceWriter {
   SourceWriter(const FieldRules& rules, const SourceParser& source, std::string& out)
       : rules_(rules), source_(source), out_(out) {}
 
-  bool write_object(simdjson::dom::object members, const std::string& prefix) {
+  bool write_object(simdjson::dom::object members, size_t prefix_bytes) {
     out_ += '{';
     bool any = false;
     for (auto [name, value] : members) {
@@ -50,9 +50,10 @@ class FieldRules::SourceWriter {
       if (any) out_ += ',';
       append_member_name(name, out_);
       // The document parser ignores dots at the end of a name.
-      const std::string path = prefix + std::string(name.substr(0, name.find_last_not_of('.') + 1));
-      const bool is_visible = rules_.is_in_source(path);
-      if (write(value, {path, is_visible, is_visible && !value.is_object() && rules_.is_masked(path)}))
+      path_.resize(prefix_bytes);
+      path_ += name.substr(0, name.find_last_not_of('.') + 1);
+      const bool is_visible = rules_.is_in_source(path_);
+      if (write(value, {is_visible, is_visible && !value.is_object() && rules_.is_masked(path_)}))
         any = true;
       else
         out_.resize(before);
@@ -64,7 +65,6 @@ class FieldRules::SourceWriter {
  private:
   // The values of an array share it.
   struct Member {
-    const std::string& path;
     bool is_visible;
     bool is_masked;  // false for a hidden member and for an object, which do not need it
   };
@@ -72,8 +72,11 @@ class FieldRules::SourceWriter {
   bool write(simdjson::dom::element value, const Member& member) {
     const DepthGuard guard("the document");
     if (value.is_object()) {
-      return write_object(value.get_object().value_unsafe(), member.path + ".") || member.is_visible ||
-             rules_.mapped_.contains(member.path);
+      path_ += '.';
+      const size_t prefix_bytes = path_.size();
+      const bool any = write_object(value.get_object().value_unsafe(), prefix_bytes);
+      path_.resize(prefix_bytes - 1);
+      return any || member.is_visible || rules_.mapped_.contains(path_);
     }
     if (value.is_array()) return write_array(value.get_array().value_unsafe(), member) || member.is_visible;
     if (!member.is_visible) return false;
@@ -102,6 +105,7 @@ class FieldRules::SourceWriter {
   const FieldRules& rules_;
   const SourceParser& source_;
   std::string& out_;
+  std::string path_;  // of the current member. A copy for each level would take quadratic memory
 };
 
 FieldRules::FieldRules(v1::FieldRestriction rules)
@@ -119,12 +123,14 @@ v1::IndexMapping FieldRules::restrict_mapping(v1::IndexMapping mapping) const {
   return mapping;
 }
 
-// The coordinator hides the targets of the hidden fields that it knows. The shard may have a newer mapping.
+// The coordinator hides the targets of the hidden and masked fields that it knows. The shard may know more.
 void FieldRules::add_hidden_targets(const Fields& fields, const std::string& prefix,
                                     std::set<std::string>& hidden) const {
   for (const v1::FieldMapping& field : fields) {
-    if (!mapped_.contains(prefix + field.name())) hidden.insert(field.copy_to().begin(), field.copy_to().end());
-    add_hidden_targets(field.properties(), prefix + field.name() + ".", hidden);
+    const std::string name = prefix + field.name();
+    if (!field.copy_to().empty() && (!mapped_.contains(name) || is_masked(name)))
+      hidden.insert(field.copy_to().begin(), field.copy_to().end());
+    add_hidden_targets(field.properties(), name + ".", hidden);
   }
 }
 
@@ -145,7 +151,7 @@ std::string FieldRules::restrict_source(std::string_view source) const {
   std::string visible;
   if (source.empty()) return visible;
   SourceParser parser;
-  SourceWriter(*this, parser, visible).write_object(parser.parse(source).get_object(), "");
+  SourceWriter(*this, parser, visible).write_object(parser.parse(source).get_object(), 0);
   return visible;
 }
 
