@@ -15,6 +15,7 @@ import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.AliasMetadata;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.DeleteIndexCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -33,6 +34,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -347,7 +349,12 @@ final class IndexActions {
 
     private static IndexAction aliases(Json actions) {
         List<UpdateAliasesCommand.Action> changes = aliasChanges(actions);
+        Map<AliasMetadata, String> added = new IdentityHashMap<>();
+        changes.stream()
+                .filter(change -> change.getType() == UpdateAliasesCommand.Action.Type.ADD)
+                .forEach(change -> added.putIfAbsent(change.getMetadata(), change.getAlias()));
         return (index, cluster) -> {
+            added.forEach((metadata, alias) -> AliasJson.checkFilter(alias, metadata, index.getMapping()));
             cluster.commands()
                     .updateAliases(
                             changes.stream()

@@ -1,11 +1,13 @@
 package io.diagon.coordinator.api.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.dsl.json.Json;
 import io.diagon.protocol.cluster.ClusterStateMessage;
+import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.settings.SettingLevels;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -29,6 +31,15 @@ class PolicyJobsTest {
 
         assertThat(changes).extracting(change -> change.getAlias()).containsExactly("a", "b");
         assertThat(changes.getFirst().getMetadata()).isSameAs(changes.getLast().getMetadata());
+    }
+
+    @Test
+    void anAliasActionChecksItsFilter() {
+        IndexAction action = IndexActions.parse("alias", Json.parse(ByteString.copyFromUtf8("""
+            {"actions": [{"add": {"alias": "a", "filter": {"terms": {"f": {"index": "i", "id": "1", "path": "p"}}}}}]}""")));
+
+        assertThatThrownBy(() -> action.run(IndexMetadata.getDefaultInstance(), null))
+                .hasMessageContaining("failed to parse filter");
     }
 
     @Test
