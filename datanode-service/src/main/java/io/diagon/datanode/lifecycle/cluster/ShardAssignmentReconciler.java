@@ -227,7 +227,10 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
         registry.put(shard);
         shard.onStarted(() -> reconcile(Set.of(key)));
         inBackground(key, executorOf(open), () -> {
-            if (!registry.hasRoom(shard.owner(), MAX_COPIES)) {
+            // A copy that was open before always passes. After a restart, the order would otherwise decide.
+            ShardRecord known = store.record(key);
+            if ((known == null || !known.getAllocationId().equals(allocationId))
+                    && !registry.hasRoom(shard.owner(), MAX_COPIES)) {
                 shard.fail(new SearchException(
                         ErrorCode.CIRCUIT_BREAKING,
                         "the heap of this node has room for [" + MAX_COPIES + "] shards"
