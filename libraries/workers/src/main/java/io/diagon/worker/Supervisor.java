@@ -258,7 +258,11 @@ public final class Supervisor implements AutoCloseable {
             if (status.blamedCall() != 0) {
                 blamed.put(status.blamedOwner(), status.reason());
             }
-            LOG.warn("a worker has ended [{}], pid [{}]", name, current.pid());
+            LOG.warn(
+                    "a worker has ended [{}], pid [{}], blame [{}]",
+                    name,
+                    current.pid(),
+                    status.blamedCall() == 0 ? "none" : status.reason());
             failures.increment();
             stop();
         }
@@ -270,6 +274,8 @@ public final class Supervisor implements AutoCloseable {
                 if (staysReady) {
                     timer.execute(Supervisor.this::keepReady); // its failure does not end the checks
                 }
+            } else if (current.status().blamedCall() != 0) {
+                current.kill(); // its own exit waits for all collections that its threads have asked for
             } else if (current.countSilentChecks() > (current.hasStarted() ? MAX_SILENT_CHECKS : MAX_CHECKS_OF_START)) {
                 current.destroy();
             } else if (!staysReady && current.isIdleFor(IDLE_TIME)) {

@@ -173,8 +173,12 @@ public final class WorkerProcess {
         var _ = process.onExit()
                 .completeOnTimeout(process, BLAME_MILLIS, TimeUnit.MILLISECONDS)
                 .join();
-        process.toHandle().destroyForcibly();
+        kill();
         awaitExit();
+    }
+
+    void kill() {
+        process.toHandle().destroyForcibly();
     }
 
     /** After a socket has failed: whether the end of the process is the cause. */
@@ -189,7 +193,7 @@ public final class WorkerProcess {
 
     /** Kills the process if it runs, and frees its sockets and files. */
     void destroy() {
-        process.toHandle().destroyForcibly();
+        kill();
         idle.forEach(FrameSocket::close);
         path.toFile().delete();
         StatusFile.beside(path).toFile().delete();
