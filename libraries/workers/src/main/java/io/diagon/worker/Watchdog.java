@@ -42,11 +42,6 @@ final class Watchdog {
 
     private static final double CANCEL_SHARE = 0.8;
     private static final double HALT_SHARE = 0.95;
-    /**
-     * The heap is also exhausted if so many further collections leave it above {@link #CANCEL_SHARE}. The collector then
-     * has nearly all the time, so cancelled tasks get too little CPU to end or to be blamed.
-     */
-    private static final int MAX_FUTILE_COLLECTIONS = 4;
     /** An owner who has allocated less of the heap cannot be the cause of its end. */
     private static final double BLAME_SHARE = 0.05;
 
@@ -66,9 +61,6 @@ final class Watchdog {
             .filter(pool -> pool.getType() == MemoryType.HEAP)
             .toList();
     private long seenCollections;
-    /** The number of the first of the latest collections that have all left the heap too full; 0: the last has not. */
-    private long fullSince;
-
     private long lastBusyNanos = System.nanoTime();
     private boolean hasReturnedHeap;
     private @Nullable Runnable evict;
@@ -120,6 +112,10 @@ final class Watchdog {
 
     /** Never returns. An error ends the process. */
     void run() {
+        Thread.ofPlatform().name("gc-overhead").daemon().start(() -> {
+            GcOverhead.awaitExcess(fullCollector, CANCEL_SHARE);
+            haltForMemory();
+        });
         while (true) {
             status.beat();
             awaitReading();
@@ -183,13 +179,6 @@ final class Watchdog {
         }
         seenCollections = fullCollector.getCollectionCount();
         double survived = survivedShare();
-        if (survived <= CANCEL_SHARE) {
-            fullSince = 0;
-        } else if (fullSince == 0) {
-            fullSince = seenCollections;
-        } else if (seenCollections - fullSince >= MAX_FUTILE_COLLECTIONS) {
-            haltForMemory();
-        }
         if (evict != null && survived > EVICT_SHARE && !hasJustEvicted) {
             hasJustEvicted = true;
             evict.run();

@@ -74,16 +74,6 @@ class SupervisorTest {
                 switch (work) {
                     case "array" -> KEPT.add(new byte[Integer.MAX_VALUE - 8]);
                     case "leak" -> KEPT.add(new byte[1000]);
-                    case "futile collections" -> {
-                        Runtime jvm = Runtime.getRuntime();
-                        for (int collections = 0; collections < 50; collections++) {
-                            System.gc();
-                            while (jvm.totalMemory() - jvm.freeMemory() < 0.87 * jvm.maxMemory()) {
-                                KEPT.add(new byte[10_000]);
-                            }
-                        }
-                        return;
-                    }
                     case "native" -> {
                         Arena.global().allocate(1 << 30);
                         run("wait", task);
@@ -146,7 +136,6 @@ class SupervisorTest {
         "polite loop, TASK_CANCELLED, false",
         "loop, TASK_CANCELLED, true",
         "leak, CIRCUIT_BREAKING, true",
-        "futile collections, CIRCUIT_BREAKING, true",
         "leak in a part, CIRCUIT_BREAKING, true"
     })
     void onlyAnOwnerWhoEndsTheWorkerLeavesIt(String work, ErrorCode error, boolean endsWorker) {

@@ -36,7 +36,8 @@ class PolicyJobsTest {
     @Test
     void anAliasActionChecksItsFilter() {
         IndexAction action = IndexActions.parse("alias", Json.parse(ByteString.copyFromUtf8("""
-            {"actions": [{"add": {"alias": "a", "filter": {"terms": {"f": {"index": "i", "id": "1", "path": "p"}}}}}]}""")));
+            {"actions": [{"add": {"alias": "a",
+              "filter": {"terms": {"f": {"index": "i", "id": "1", "path": "p"}}}}}]}""")));
 
         assertThatThrownBy(() -> action.run(IndexMetadata.getDefaultInstance(), null))
                 .hasMessageContaining("failed to parse filter");
