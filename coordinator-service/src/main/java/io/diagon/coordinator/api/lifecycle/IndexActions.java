@@ -349,7 +349,7 @@ final class IndexActions {
 
     private static IndexAction aliases(Json actions) {
         List<UpdateAliasesCommand.Action> changes = aliasChanges(actions);
-        Map<AliasMetadata, String> added = new IdentityHashMap<>();
+        IdentityHashMap<AliasMetadata, String> added = new IdentityHashMap<>();
         changes.stream()
                 .filter(change -> change.getType() == UpdateAliasesCommand.Action.Type.ADD)
                 .forEach(change -> added.putIfAbsent(change.getMetadata(), change.getAlias()));
