@@ -152,7 +152,7 @@ final class RequestBodies {
                 throw new SearchException(
                         ErrorCode.REJECTED_EXECUTION,
                         "rejected execution of coordinating operation: request bodies in work exceed the limit ["
-                                + inFlight.limit() + " bytes]");
+                                + inFlight.limit() + " bytes]" + FairShare.describeShare(memory.user()));
             }
             try {
                 memory.add(more, "<http_request>");
