@@ -66,7 +66,8 @@ class OddSourceTest extends SharedClusterTest {
     @Test
     void aZeroByteInAComment() {
         create("{}");
-        rest.put("/odd/_doc/1?refresh=true", "{\"a\":1}//\0");
+        assertBadRequest("PUT", "/odd/_doc/1", "{\"a\":1}//\0", "mapper_parsing_exception"); // it has no end
+        rest.put("/odd/_doc/1?refresh=true", "{\"a\":1}//\0\n");
         assertThat(rest.text("GET", "/odd/_source/1", "")).startsWith("{\"a\":1}");
     }
 
@@ -151,7 +152,7 @@ class OddSourceTest extends SharedClusterTest {
 
     /** The clock went back a minute after midnight. So the first and the last time share a day, and the second not. */
     @Test
-    void aDocumentThatIsTwiceInABucketIsRescoredAlike() {
+    void aDocumentThatReturnsToABucketIsRescoredOnce() {
         create("{\"properties\": {\"d\": {\"type\": \"date\"}}}");
         rest.put("/odd/_doc/1?refresh", "{\"d\": [1162087200000, 1162089030000, 1162090800000], \"t\": \"quick fox\"}");
 
@@ -160,7 +161,7 @@ class OddSourceTest extends SharedClusterTest {
              "aggs": {"d": {
                "date_histogram": {"field": "d", "calendar_interval": "day", "time_zone": "America/St_Johns"},
                "aggs": {"h": {"top_hits": {}}}}}}""").at("/aggregations").findValues("_score"))
-                .hasSize(3)
+                .hasSize(2)
                 .allMatch(score -> score.asDouble() > 1);
     }
 
