@@ -228,9 +228,7 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
         shard.onStarted(() -> reconcile(Set.of(key)));
         inBackground(key, executorOf(open), () -> {
             // A copy that was open before always passes. After a restart, the order would otherwise decide.
-            ShardRecord known = store.record(key);
-            if ((known == null || !known.getAllocationId().equals(allocationId))
-                    && !registry.hasRoom(shard.owner(), MAX_COPIES)) {
+            if (!hasCopy(key, allocationId) && !registry.hasRoom(shard.owner(), MAX_COPIES)) {
                 shard.fail(new SearchException(
                         ErrorCode.CIRCUIT_BREAKING,
                         "the heap of this node has room for [" + MAX_COPIES + "] shards"
@@ -271,12 +269,15 @@ public final class ShardAssignmentReconciler implements IndexShard.FailureListen
 
     /** Whether the opening would give the allocation id to other files than those that have had it. */
     private boolean wouldCreate(ShardKey key, ShardAssignment assignment) {
-        ShardRecord record = store.record(key);
         return !assignment.inSync()
                 && !assignment.searchOnly()
-                && (record == null
-                        || !record.getAllocationId().equals(assignment.allocationId())
+                && (!hasCopy(key, assignment.allocationId())
                         || store.corruptionMarkers().find(key) != null);
+    }
+
+    private boolean hasCopy(ShardKey key, String allocationId) {
+        ShardRecord record = store.record(key);
+        return record != null && record.getAllocationId().equals(allocationId);
     }
 
     private void promote(IndexShard shard, ShardAssignment assignment) {
