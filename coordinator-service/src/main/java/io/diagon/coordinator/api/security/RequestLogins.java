@@ -47,7 +47,11 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** Authenticates and authorizes each request, and reports it to the audit log. */
+/**
+ * Authenticates and authorizes each request, and reports it to the audit log.
+ *
+ * <p>The file has over 400 lines, because the outcomes of a login share its authenticator and its audit log.
+ */
 public final class RequestLogins implements RestSecurity {
     /**
      * Wrong credentials are answered this long after their arrival. So a client that tries again at once makes few
