@@ -127,8 +127,11 @@ final class AnalyzerCalls {
         return call(owner, analyzers, TextWork.newBuilder().setText(request)).getText();
     }
 
-    private TextWorkResult call(String owner, @Nullable Analyzers analyzers, TextWork.Builder work) {
+    private TextWorkResult call(String sender, @Nullable Analyzers analyzers, TextWork.Builder work) {
         TextCaller.requireMayWait();
+        String owner = TextCaller.isEssential()
+                ? worker.openingsOf(analyzers == null ? "" : analyzers.index.getIndexName())
+                : sender;
         work.setDefinitionId(analyzers == null ? 0 : analyzers.id).setIsEssential(TextCaller.isEssential());
         TextWorkResult result = worker.call(owner, work.build());
         return analyzers != null && result.getNeedsDefinition()

@@ -24,6 +24,8 @@ import io.diagon.worker.WorkerCommand;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -49,6 +51,7 @@ public final class TextWorker {
     private final RequestBreaker messages =
             new RequestBreaker(() -> Runtime.getRuntime().maxMemory() / 3);
 
+    private final Lock repeats = new ReentrantLock(true);
     private volatile @Nullable Supervisor supervisor;
     private volatile UnaryOperator<String> ownerOfIndex = _ -> "";
 
@@ -94,6 +97,11 @@ public final class TextWorker {
         return owner.equals(user) ? sender() : sender() + " in the indices of [" + owner + "]";
     }
 
+    /** The owner of the essential work of an index. Its blame does not move the requests of any user. */
+    String openingsOf(String index) {
+        return "openings of the indices of [" + Sender.of(ownerOf(index)).user() + "]";
+    }
+
     /**
      * Runs a request to a shard whose scripts go to the worker. If another user ends the worker, it runs again.
      *
@@ -133,14 +141,15 @@ public final class TextWorker {
         return result;
     }
 
-    /** Essential work has succeeded before. It has no owner, because it may not fit into the small worker. */
+    /**
+     * Essential work has succeeded before, but may not fit into the small worker, or beside more of its kind. So its
+     * repeats have no owner, and run one at a time.
+     */
     private TextWorkResult send(Supervisor processes, String owner, TextWork work) {
         boolean isEssential = work.getIsEssential();
         for (int attempt = 1; ; attempt++) {
             try {
-                return processes.call(
-                        new WorkerCall(isEssential ? "" : owner, System.nanoTime(), DEADLINE),
-                        socket -> exchange(socket, work));
+                return attempt == 1 ? exchange(processes, owner, work) : repeat(processes, work);
             } catch (SearchException failed) {
                 boolean isInputAtFault =
                         failed.code() == ErrorCode.CPU_LIMIT || failed.code() == ErrorCode.ILLEGAL_ARGUMENT;
@@ -154,6 +163,19 @@ public final class TextWorker {
             }
             Uninterruptibles.sleepUninterruptibly(PAUSE);
         }
+    }
+
+    private TextWorkResult repeat(Supervisor processes, TextWork work) {
+        repeats.lock();
+        try {
+            return exchange(processes, "", work);
+        } finally {
+            repeats.unlock();
+        }
+    }
+
+    private TextWorkResult exchange(Supervisor processes, String owner, TextWork work) {
+        return processes.call(new WorkerCall(owner, System.nanoTime(), DEADLINE), socket -> exchange(socket, work));
     }
 
     private TextWorkResult exchange(FrameSocket socket, TextWork work) throws IOException {

@@ -236,7 +236,7 @@ final class Watchdog {
             LOG.warn(
                     "the worker ends [{}], and blames [{}]",
                     reason,
-                    blamed == null ? "" : blamed.header().getOwner());
+                    blamed == null ? "" : blamed.header().getOwner().replace('\n', ' '));
         } finally {
             Runtime.getRuntime().halt(1);
         }

@@ -66,6 +66,7 @@ public final class DefinitionChecks implements CheckedCommands.Check, AutoClosea
                 .toList();
         closeChannelsExcept(nodes);
         int lostCalls = 0;
+        String advice = "try again later";
         for (Node node : nodes) {
             try {
                 var _ = ShardAdminServiceGrpc.newBlockingStub(
@@ -85,6 +86,9 @@ public final class DefinitionChecks implements CheckedCommands.Check, AutoClosea
                         "data node [{}] cannot check the definition of an index: {}",
                         node.getName(),
                         cause.getMessage());
+                if (cause.code() == ErrorCode.CIRCUIT_BREAKING) {
+                    advice = cause.toFailure().getReason();
+                }
                 if (!wasNeverSent(failure) && ++lostCalls >= MAX_LOST_CALLS) {
                     break;
                 }
@@ -94,7 +98,7 @@ public final class DefinitionChecks implements CheckedCommands.Check, AutoClosea
             throw new SearchException(
                     ErrorCode.UNAVAILABLE_SHARDS,
                     "no data node could check the definition of index ["
-                            + changed.definition().getIndexName() + "], try again later");
+                            + changed.definition().getIndexName() + "], " + advice);
         }
     }
 

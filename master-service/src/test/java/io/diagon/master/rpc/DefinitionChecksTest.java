@@ -122,6 +122,13 @@ class DefinitionChecksTest {
     }
 
     @Test
+    void tellsThatTheCheckLacksMemory() throws IOException {
+        node("a", GrpcFailures.toStatus(new SearchException(ErrorCode.CIRCUIT_BREAKING, "no memory")));
+
+        assertThatThrownBy(() -> checks.check(state, NAMED)).hasMessageEndingWith("[films], no memory");
+    }
+
+    @Test
     void withoutDataNodesOnlyPlainDefinitionsPass() {
         checks.check(state, PLAIN);
         assertThatThrownBy(() -> checks.check(state, NAMED)).hasMessageContaining("try again later");

@@ -458,4 +458,22 @@ class PlantedFaultsTest {
         assertThat(cluster.http("data-node-0").metric("diagon_workers_failures_total"))
                 .isEqualTo(failures);
     }
+
+    /** The analyzers of each index pass their check. Together they exceed the heap of a worker. */
+    @Test
+    void shardsWithLargeAnalyzersOpenTogether() {
+        int known = cluster.log("data-node-0").length();
+        for (int i = 0; i < 8; i++) {
+            sender.put("/" + name + "-" + i + "?wait_for_active_shards=0", """
+    {"settings": {"number_of_replicas": 0, "max_ngram_diff": 9000000, "routing.allocation.enable": "none",
+       "analysis": {"analyzer": {"a": {"tokenizer": "grams", "filter": ["german_normalization"]}},
+         "tokenizer": {"grams": {"type": "ngram", "min_gram": 1, "max_gram": %d}}}},
+     "mappings": {"properties": {"text": {"type": "text", "analyzer": "a"}}}}""".formatted(4_000_000 + i));
+        }
+        cluster.workers("data-node-0").forEach(ProcessHandle::destroyForcibly); // all openings wait for the next one
+        sender.put("/" + name + "-*/_settings", "{\"routing.allocation.enable\": null}");
+        cluster.rest().get("/_cluster/health/" + name + "-*?wait_for_status=green&timeout=50s");
+
+        assertThat(cluster.log("data-node-0").substring(known)).doesNotContain("blames []");
+    }
 }
