@@ -28,6 +28,10 @@
       <artifactId>cron-utils</artifactId>
     </dependency>
     <dependency>
+      <groupId>org.eclipse.angus</groupId>
+      <artifactId>angus-mail</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.diagon</groupId>
       <artifactId>diagon-scripts</artifactId>
     </dependency>

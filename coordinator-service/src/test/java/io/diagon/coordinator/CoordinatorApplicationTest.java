@@ -207,7 +207,7 @@ class CoordinatorApplicationTest {
                 "GET|/books/_explain/1||400|query is missing",
                 "GET|/_cat/nodes?format=csv||400|csv",
                 "POST|/_bulk|{\"index\":{}}|400|illegal_argument_exception",
-                "GET|/_plugins/_alerting/stats||400|[_plugins/_alerting] is not supported",
+                "GET|/_plugins/_anomaly_detection/stats||400|[_plugins/_anomaly_detection] is not supported",
                 "POST|/_cluster/voting_config_exclusions?node_names=a||400|voting_config_exclusions] is not supported",
             })
     void badRequestsAreAnsweredInTheShapeOfOpenSearch(

@@ -90,7 +90,10 @@ class LifecycleConfiguration {
         ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
                 Thread.ofVirtual().name("jobs").factory());
         var _ = timer.scheduleWithFixedDelay(jobs::tick, 1, 1, TimeUnit.SECONDS);
-        return timer::shutdownNow;
+        return () -> {
+            jobs.stop();
+            timer.shutdownNow();
+        };
     }
 
     /** A worker starts only local jobs. */

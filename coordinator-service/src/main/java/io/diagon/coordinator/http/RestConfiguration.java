@@ -1,5 +1,6 @@
 package io.diagon.coordinator.http;
 
+import com.google.common.base.Suppliers;
 import io.diagon.cluster.BreakerLimit;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.tasks.TaskRegistry;
@@ -17,6 +18,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.reactor.netty.NettyReactiveWebServerFactory;
@@ -42,6 +44,12 @@ class RestConfiguration {
         RestRoutes routes = new RestRoutes();
         endpoints.forEach(endpoint -> endpoint.register(routes));
         return routes;
+    }
+
+    /** Endpoints use it, so it gets their routes later. */
+    @Bean
+    LocalRequests localRequests(ObjectProvider<RestRoutes> routes, ClusterStateWatcher watcher) {
+        return new LocalRequests(Suppliers.memoize(routes::getObject), watcher::current);
     }
 
     @Bean

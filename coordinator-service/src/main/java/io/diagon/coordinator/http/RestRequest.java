@@ -36,7 +36,9 @@ public record RestRequest(
 
     /** The caller of a search for this request. The time of the search starts with this call. */
     public Caller newCaller() {
-        return Caller.of(access, memory, body);
+        Caller caller = Caller.of(access, memory, body);
+        String now = parameters.variable(LocalRequests.NOW);
+        return now == null ? caller : caller.at(Long.parseLong(now));
     }
 
     /** The value of a URL parameter. */

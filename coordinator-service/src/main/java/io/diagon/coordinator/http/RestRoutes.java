@@ -126,6 +126,11 @@ public final class RestRoutes {
                 .orElse(route);
     }
 
+    /** @param name as in {@link #actions} */
+    RestRoute named(String name) {
+        return Objects.requireNonNull(byName.get(name), name);
+    }
+
     Collection<RestRoute> all() {
         return byName.values();
     }
@@ -147,7 +152,7 @@ public final class RestRoutes {
 
     /** The names of the URL parameters of a route of {@link #actions}. */
     public Set<String> parameters(String route) {
-        return Objects.requireNonNull(byName.get(route)).parameters().keySet();
+        return named(route).parameters().keySet();
     }
 
     private void add(

@@ -5,10 +5,12 @@ import java.io.InputStream;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.CodeElement;
+import java.lang.classfile.Opcode;
 import java.lang.classfile.instruction.FieldInstruction;
 import java.lang.classfile.instruction.InvokeDynamicInstruction;
 import java.lang.classfile.instruction.InvokeInstruction;
 import java.lang.constant.ClassDesc;
+import java.lang.constant.ConstantDescs;
 import java.lang.constant.DirectMethodHandleDesc;
 import java.lang.reflect.Field;
 import java.util.ArrayDeque;
@@ -44,6 +46,10 @@ final class ParameterReads {
             for (CodeElement element : code(method)) {
                 switch (element) {
                     case FieldInstruction field when field.typeSymbol().equals(PARAMETER) -> read.add(value(field));
+                    case FieldInstruction field
+                    when field.opcode() == Opcode.GETSTATIC
+                            && field.typeSymbol().equals(ConstantDescs.CD_List) ->
+                        read.addAll((List<?>) value(field)); // a handler may loop over its parameters
                     case InvokeInstruction call ->
                         open.add(new Method(
                                 call.owner().asSymbol(),

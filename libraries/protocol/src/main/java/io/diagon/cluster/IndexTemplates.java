@@ -45,10 +45,11 @@ public final class IndexTemplates {
                 .max(Comparator.comparingLong(IndexTemplate::getPriority));
     }
 
-    /** A pattern that matches everything does not apply to hidden indices. None applies to the results of tasks. */
+    /** A pattern that matches everything does not apply to hidden indices. None applies to the cluster's own. */
     private static boolean matches(IndexTemplate template, String index, boolean isHidden) {
         List<String> patterns = template.getIndexPatternsList();
         return !index.equals(IndexNames.TASKS)
+                && !IndexNames.isSystem(index)
                 && !(isHidden && patterns.contains("*"))
                 && Wildcards.matchesAny(patterns, index);
     }

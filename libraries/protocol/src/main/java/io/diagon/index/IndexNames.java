@@ -11,10 +11,21 @@ public final class IndexNames {
     /** The index with the results of the background tasks of all users. */
     public static final String TASKS = ".tasks";
 
+    /** The system indices, which only the coordinators and the administrators of all indices reach. */
+    public static final String JOBS = ".diagon-jobs";
+
+    public static final String ALERTS = ".diagon-alerts";
+    public static final String MONITORS = ".diagon-monitors";
+
     private static final int MAX_BYTES = 255;
     private static final String FORBIDDEN = "\\/*?\"<>| ,";
 
     private IndexNames() {}
+
+    /** Whether the coordinators keep an index with this name for jobs. */
+    public static boolean isSystem(String name) {
+        return name.equals(JOBS) || name.equals(ALERTS) || name.equals(MONITORS);
+    }
 
     /** An index name must be a valid alias name in lowercase. Fails with {@code INVALID_INDEX_NAME}. */
     public static void check(String name) {

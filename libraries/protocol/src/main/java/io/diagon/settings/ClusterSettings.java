@@ -248,6 +248,7 @@ public final class ClusterSettings {
                         ALL.add(setting, "no effect; see [overload](failure-behaviour.md#a-node-is-overloaded)"));
         TopQuerySettings.all().forEach(setting -> ALL.add(setting, "see [top queries](../guides/insights.md)"));
         ALL.addAll(QuerySettings.ALL);
+        ALL.addAll(AlertingSettings.ALL);
         ALL.addAll(PolicySettings.OF_CLUSTER);
     }
 

@@ -10,6 +10,7 @@ public final class SettingLevels {
     private static final List<Setting<?>> OF_VERSION_1_1 = Stream.<List<Setting<?>>>of(
                     RequestSettings.ALL.all(),
                     ShardRuleSettings.ALL.all(),
+                    AlertingSettings.ALL.all(),
                     QuerySettings.ofVersion11(),
                     PolicySettings.ofVersion11(),
                     List.of(

@@ -8,10 +8,11 @@ public final class ClusterContents {
     private ClusterContents() {}
 
     /**
-     * Deletes indices, repositories, templates, pipelines, stored code, policies, workload groups, open searches and
-     * settings. Users and roles stay.
+     * Deletes indices, repositories, templates, pipelines, stored code, policies, monitors, channels, workload groups,
+     * open searches and settings. Users and roles stay.
      */
     public static void delete(RestClient rest) {
+        deleteMonitors(rest);
         JsonNode settings = rest.get("/_cluster/settings");
         for (String scope : List.of("persistent", "transient")) {
             if (!settings.path(scope).isEmpty()) {
@@ -47,6 +48,32 @@ public final class ClusterContents {
         JsonNode scripts = rest.get("/_cluster/state/metadata").at("/metadata/stored_scripts");
         scripts.propertyNames().forEach(name -> rest.ok("DELETE", "/_scripts/" + name, ""));
         rest.get("/_udf").propertyNames().forEach(name -> rest.ok("DELETE", "/_udf/" + name, ""));
+    }
+
+    private static void deleteMonitors(RestClient rest) {
+        String monitors = "/_plugins/_alerting/monitors/";
+        JsonNode hits = rest.send("POST", monitors + "_search", "{\"size\": 10000}")
+                .json()
+                .at("/hits/hits");
+        hits.forEach(hit -> rest.ok("DELETE", monitors + hit.path("_id").asString(), ""));
+        if (!hits.isEmpty()) {
+            awaitEndOfJobs(rest);
+        }
+        String configs = "/_plugins/_notifications/configs/";
+        for (JsonNode config : rest.send("GET", configs, "").json().path("config_list")) {
+            rest.ok("DELETE", configs + config.path("config_id").asString(), "");
+        }
+    }
+
+    /** Waits until the deleted jobs have delivered everything. Before, they may create their indices again. */
+    public static void awaitEndOfJobs(RestClient rest) {
+        Poll.until("no job has a state", () -> {
+            rest.send("POST", "/.diagon-jobs/_refresh", "");
+            return rest.get("/.diagon-jobs/_count?ignore_unavailable")
+                            .path("count")
+                            .asInt()
+                    == 0;
+        });
     }
 
     /** Deletes all indices. This costs a tenth of the requests of {@link #delete}. */

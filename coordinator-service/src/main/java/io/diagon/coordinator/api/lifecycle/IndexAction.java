@@ -5,6 +5,8 @@ import io.diagon.coordinator.api.snapshot.SnapshotCommands;
 import io.diagon.coordinator.core.admin.ShardBroadcast;
 import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.index.IndexCommands;
+import io.diagon.coordinator.core.jobs.JobRunner;
+import io.diagon.coordinator.core.notifications.Notifier;
 import io.diagon.protocol.cluster.IndexMetadata;
 import java.time.InstantSource;
 
@@ -25,5 +27,7 @@ public interface IndexAction {
             Rollovers rollovers,
             RepositoryClient repositories,
             SnapshotCommands snapshots,
+            Notifier notifier,
+            JobRunner jobs,
             InstantSource clock) {}
 }

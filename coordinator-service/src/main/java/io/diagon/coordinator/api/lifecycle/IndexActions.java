@@ -21,6 +21,7 @@ import io.diagon.protocol.cluster.DeleteIndexCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.RolloverCommand;
 import io.diagon.protocol.cluster.UpdateAliasesCommand;
+import io.diagon.protocol.jobs.Delivery;
 import io.diagon.protocol.shard.ForceMergeRequest;
 import io.diagon.protocol.shard.ShardAdminServiceGrpc;
 import io.diagon.protocol.snapshot.Snapshot;
@@ -95,6 +96,7 @@ final class IndexActions {
                                     TIMEOUT);
                     return true;
                 });
+            case "notification" -> notification(PolicyNotice.parse(options));
             case "delete" -> only(options, IndexActions::delete);
             default -> throw options.error(ErrorCode.UNSUPPORTED_OPERATION, "action is not supported [" + name + "]");
         };
@@ -134,6 +136,7 @@ final class IndexActions {
                 aliasChanges(options.required("actions"))
                         .forEach(change -> access.checkAlias(change.getAlias(), index));
             }
+            case "notification" -> {} // the author of the policy has chosen the receiver
             case "open" -> access.require(Action.OPEN_INDEX, index);
             case "close" -> access.require(Action.CLOSE_INDEX, index);
             case "delete" -> access.require(Action.DELETE_INDEX, index);
@@ -156,6 +159,20 @@ final class IndexActions {
         }
         cluster.commands().execute(ClusterCommand.newBuilder().setDeleteIndex(command), TIMEOUT);
         return true;
+    }
+
+    /** The index waits until the receiver has accepted the message, as in OpenSearch. */
+    private static IndexAction notification(PolicyNotice notice) {
+        return (index, cluster) -> {
+            Delivery message =
+                    notice.about(index, index.getManaged(), cluster.commands().state());
+            try {
+                cluster.notifier().send(message.getChannel(), message.getNotification(), message.getKey());
+            } catch (SearchException failure) {
+                throw failed(failure.toFailure().getReason()); // so the limits of [retry] apply
+            }
+            return true;
+        };
     }
 
     /** Sets a setting to the only member of the options. */

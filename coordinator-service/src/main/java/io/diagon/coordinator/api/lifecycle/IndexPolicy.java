@@ -2,8 +2,8 @@ package io.diagon.coordinator.api.lifecycle;
 
 import io.diagon.coordinator.api.lifecycle.IndexCondition.Measure;
 import io.diagon.coordinator.core.access.Access;
+import io.diagon.coordinator.core.jobs.Schedule;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -157,6 +157,14 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
         return parsed;
     }
 
+    /** The objects with a message: the actions {@code notification}, and the {@code error_notification}. */
+    static List<Json> notices(Json policy) {
+        return Stream.concat(
+                        policy.valuesAt("states.actions.notification").stream(),
+                        policy.find("error_notification").stream())
+                .toList();
+    }
+
     /** Whether a coordinator of version 1.0 would refuse a member of the policy. */
     static boolean needsVersion11(Json policy) {
         return Stream.of(
@@ -168,7 +176,7 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
                         .anyMatch(Json::asBoolean);
     }
 
-    /** Rejects unknown keys, duplicate or undefined states, and {@code error_notification}. */
+    /** Rejects unknown keys, and duplicate or undefined states. */
     public static IndexPolicy parse(Json policy) {
         policy.allowOnly(
                 "policy",
@@ -180,9 +188,7 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
                 "policy_id",
                 "last_updated_time",
                 "schema_version");
-        if (policy.find("error_notification").isPresent()) {
-            throw policy.error(ErrorCode.UNSUPPORTED_OPERATION, "[error_notification] is not supported");
-        }
+        policy.find("error_notification").ifPresent(PolicyNotice::parse);
         Map<String, State> states = new LinkedHashMap<>();
         for (Json state : policy.required("states").asList()) {
             state.allowOnly("state", "name", "actions", "transitions");

@@ -178,6 +178,9 @@ public final class ManagedIndices {
         }
         boolean exists = cluster.commands().state().indexByUuid(index.getUuid()).isPresent();
         if (exists) {
+            if (next.getFailed()) {
+                reportFailure(index, next.build());
+            }
             store(index, next);
         }
         boolean hasAdvanced =
@@ -188,6 +191,19 @@ public final class ManagedIndices {
             history.add(index, next.build());
         }
         return exists && hasAdvanced;
+    }
+
+    /** Precedes the step that stores the failure, so a crash repeats the message and does not lose it. */
+    private void reportFailure(IndexMetadata index, ManagedIndex failed) {
+        try {
+            Policies.definition(failed.getPolicy())
+                    .find("error_notification")
+                    .map(notice -> PolicyNotice.parse(notice)
+                            .about(index, failed, cluster.commands().state()))
+                    .ifPresent(message -> cluster.jobs().post(Policies.jobOf(failed.getPolicy()), message));
+        } catch (SearchException failure) {
+            LOG.warn("the error_notification has failed [{}]: {}", index.getName(), failure.getMessage());
+        }
     }
 
     static boolean isRunning(IndexMetadata index) {

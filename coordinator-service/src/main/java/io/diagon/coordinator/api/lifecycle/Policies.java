@@ -2,8 +2,11 @@ package io.diagon.coordinator.api.lifecycle;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.FeatureLevels;
+import io.diagon.cluster.StoredObject;
 import io.diagon.coordinator.core.index.IndexCommands;
+import io.diagon.coordinator.core.jobs.JobKind;
 import io.diagon.dsl.json.Json;
+import io.diagon.dsl.template.Template;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
@@ -11,6 +14,7 @@ import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.lifecycle.Policy;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.function.Function;
 
 /** Stores policies in the cluster state. Thread-safe. */
@@ -28,6 +32,13 @@ public final class Policies {
             throw new SearchException(ErrorCode.RESOURCE_NOT_FOUND, "Policy not found [" + name + "]");
         }
         return policy;
+    }
+
+    /** The job whose outbox has the messages of the policy. */
+    static String jobOf(Policy policy) {
+        return JobKind.jobOf(
+                StoredObject.kindOf(policy.getKind()),
+                UUID.nameUUIDFromBytes(policy.getNameBytes().toByteArray()).toString());
     }
 
     /** Parses the stored definition on every call. */
@@ -58,6 +69,11 @@ public final class Policies {
         } else {
             SnapshotPolicy.parse(name, definition);
         }
+        List<Json> notices = IndexPolicy.notices(definition);
+        if (!notices.isEmpty() || definition.find("notification").isPresent()) {
+            FeatureLevels.requireReached(commands.state().featureLevel(), FeatureLevels.VERSION_1_1, "notification");
+        }
+        notices.forEach(notice -> Template.of(PolicyNotice.parse(notice).template(), commands.state()));
         return change(kind, name, known -> {
             if ((known.getRevision() == 0 ? -1 : known.getSeqNo()) != seqNo) {
                 throw new SearchException(

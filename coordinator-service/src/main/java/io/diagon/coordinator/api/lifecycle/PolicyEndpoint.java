@@ -32,6 +32,7 @@ final class PolicyEndpoint implements RestEndpoint, ResourceType.Owner {
     private static final Parameter<Long> IF_SEQ_NO = Parameter.number("if_seq_no");
 
     private static final Parameter<Long> IF_PRIMARY_TERM = Parameter.number("if_primary_term");
+    private static final Parameter<String> POLICY_ID = Parameter.text("policyID");
     private static final long PRIMARY_TERM = 1;
     private static final String ISM = "/_plugins/_ism/policies";
     private static final String SM = "/_plugins/_sm/policies";
@@ -54,7 +55,17 @@ final class PolicyEndpoint implements RestEndpoint, ResourceType.Owner {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.put(ISM + "/{name}", Action.PUT_INDEX_POLICY, this::putIndexPolicy, WRITE);
+        routes.put(
+                ISM + "/{name}",
+                Action.PUT_INDEX_POLICY,
+                request -> putIndexPolicy(request.variable("name"), request),
+                WRITE);
+        routes.put(
+                ISM,
+                Action.PUT_INDEX_POLICY,
+                request -> putIndexPolicy(request.get(POLICY_ID, ""), request),
+                WRITE,
+                POLICY_ID);
         register(routes, ISM, Policy.Kind.INDEX, Action.GET_INDEX_POLICY, Action.DELETE_INDEX_POLICY);
         routes.post(SM + "/{name}", Action.PUT_SNAPSHOT_POLICY, this::putSnapshotPolicy, WRITE);
         routes.put(SM + "/{name}", Action.PUT_SNAPSHOT_POLICY, this::putSnapshotPolicy, WRITE);
@@ -81,7 +92,10 @@ final class PolicyEndpoint implements RestEndpoint, ResourceType.Owner {
                 REFRESH);
     }
 
-    private RestResponse putIndexPolicy(RestRequest request) {
+    private RestResponse putIndexPolicy(String name, RestRequest request) {
+        if (name.isEmpty()) {
+            throw SearchException.invalid("Missing policy ID");
+        }
         request.access()
                 .requireEverywhere(Action.SEARCH, Action.DELETE_INDEX, Action.PUT_SETTINGS, Action.CHANGE_ALIASES);
         request.json().allowOnly("policy", "policy");
@@ -89,7 +103,7 @@ final class PolicyEndpoint implements RestEndpoint, ResourceType.Owner {
         // Its templates can attach it to any index.
         IndexPolicy.parse(policy)
                 .authorize(IndexMetadata.newBuilder().setName("*").build(), request.access());
-        return put(Policy.Kind.INDEX, policy, request);
+        return put(Policy.Kind.INDEX, name, policy, request);
     }
 
     private RestResponse putSnapshotPolicy(RestRequest request) {
@@ -100,17 +114,17 @@ final class PolicyEndpoint implements RestEndpoint, ResourceType.Owner {
             request.access().require(Action.DELETE_SNAPSHOT);
         }
         policy.options().authorize(request.access());
-        return put(Policy.Kind.SNAPSHOT, request.json(), request);
+        return put(Policy.Kind.SNAPSHOT, request.variable("name"), request.json(), request);
     }
 
-    private RestResponse put(Policy.Kind kind, Json definition, RestRequest request) {
+    private RestResponse put(Policy.Kind kind, String name, Json definition, RestRequest request) {
         long term = request.get(IF_PRIMARY_TERM, PRIMARY_TERM);
         if (request.get(IF_SEQ_NO, -1L) >= 0 && term != PRIMARY_TERM) {
             throw new SearchException(
                     ErrorCode.VERSION_CONFLICT,
-                    "[" + request.variable("name") + "]: version conflict, required primary term [" + term + "]");
+                    "[" + name + "]: version conflict, required primary term [" + term + "]");
         }
-        Policy policy = policies.put(kind, request.variable("name"), definition, request.get(IF_SEQ_NO, -1L));
+        Policy policy = policies.put(kind, name, definition, request.get(IF_SEQ_NO, -1L));
         return RestResponse.object(
                 policy.getSeqNo() == 0 ? 201 : 200, json -> write(policy, kind == Policy.Kind.INDEX, json));
     }

@@ -3,14 +3,18 @@ package io.diagon.coordinator.api.lifecycle;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.ClusterCommand;
+import io.diagon.protocol.jobs.Delivery;
+import io.diagon.protocol.jobs.Notification;
 import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.protocol.lifecycle.PolicyRun;
 import io.diagon.protocol.snapshot.Snapshot;
 import io.diagon.text.HumanReadable;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -35,8 +39,8 @@ final class SnapshotJobs {
 
     /** Runs the jobs that are due, one after the other. Returns when the next one is due, unless the policy changes. */
     long run(String name) {
-        run(name, SnapshotPolicy::creation, Policy::getCreation, Policy.Builder::setCreation, this::create);
-        run(name, SnapshotPolicy::deletion, Policy::getDeletion, Policy.Builder::setDeletion, this::delete);
+        run(name, "creation", SnapshotPolicy::creation, Policy::getCreation, Policy.Builder::setCreation, this::create);
+        run(name, "deletion", SnapshotPolicy::deletion, Policy::getDeletion, Policy.Builder::setDeletion, this::delete);
         Policy policy = cluster.commands().state().policy(Policy.Kind.SNAPSHOT, name);
         if (policy == null) {
             return Long.MAX_VALUE;
@@ -64,6 +68,7 @@ final class SnapshotJobs {
     /** Reads the policy anew, because a user may have stopped or changed it during the job before. */
     private void run(
             String name,
+            String kind,
             Function<SnapshotPolicy, SnapshotPolicy.@Nullable Job> choose,
             Function<Policy, PolicyRun> read,
             BiConsumer<Policy.Builder, PolicyRun> write,
@@ -104,8 +109,37 @@ final class SnapshotJobs {
         }
         Policy newest = cluster.commands().state().policy(Policy.Kind.SNAPSHOT, name);
         if (newest != null && read.apply(newest).getStartMillis() == run.getStartMillis()) {
+            report(policy, parsed.notice(), kind, run.build());
             store(newest, write, run.setEndMillis(cluster.clock().millis()));
         }
+    }
+
+    /** Precedes the end of the job, so a crash repeats the message and does not lose it. */
+    private void report(Policy policy, SnapshotPolicy.@Nullable Notice notice, String kind, PolicyRun run) {
+        String event =
+                switch (run.getStatus()) {
+                    case SUCCESS -> kind;
+                    case TIME_LIMIT_EXCEEDED -> "time_limit_exceeded";
+                    default -> "failure";
+                };
+        if (notice == null
+                || !notice.events().contains(event)
+                || run.getMessage().equals(deleted(List.of()))) {
+            return;
+        }
+        String job = Policies.jobOf(policy);
+        Notification.Builder message = Notification.newBuilder()
+                .setTitle("Snapshot Management - " + policy.getName())
+                .setText(run.getMessage());
+        byte[] attempt = (job + kind + run.getStartMillis()).getBytes(StandardCharsets.UTF_8);
+        cluster.jobs()
+                .post(
+                        job,
+                        Delivery.newBuilder()
+                                .setKey(UUID.nameUUIDFromBytes(attempt).toString())
+                                .setChannel(notice.channel())
+                                .setNotification(message)
+                                .build());
     }
 
     private void store(Policy policy, BiConsumer<Policy.Builder, PolicyRun> write, PolicyRun.Builder run) {
@@ -156,6 +190,10 @@ final class SnapshotJobs {
                     Objects.requireNonNull(parsed.deletion()),
                     run);
         }
+        return deleted(expired);
+    }
+
+    private static String deleted(List<Snapshot> expired) {
         return "Snapshot(s) "
                 + expired.stream().map(Snapshot::getName).limit(100).toList() + " deletion has finished.";
     }

@@ -2,9 +2,9 @@ package io.diagon.coordinator.api.lifecycle;
 
 import io.diagon.coordinator.api.snapshot.SnapshotCommands;
 import io.diagon.coordinator.api.snapshot.SnapshotOptions;
+import io.diagon.coordinator.core.jobs.Schedule;
 import io.diagon.date.DateFormat;
 import io.diagon.dsl.json.Json;
-import io.diagon.error.ErrorCode;
 import io.diagon.protocol.lifecycle.Policy;
 import io.diagon.protocol.lifecycle.PolicyRun;
 import io.diagon.protocol.snapshot.Snapshot;
@@ -15,7 +15,10 @@ import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param deletion null: no snapshot is deleted
  * @param options their metadata has the name of the policy, by which it finds its snapshots
  * @param times for the names of the snapshots, which have the time of {@code zone}
+ * @param notice null: the policy sends no messages
  */
 public record SnapshotPolicy(
         boolean isEnabled,
@@ -33,13 +37,29 @@ public record SnapshotPolicy(
         String repository,
         SnapshotOptions options,
         DateFormat times,
-        ZoneId zone) {
+        ZoneId zone,
+        @Nullable Notice notice) {
     private static final String OWNER = "sm_policy";
 
     public record Job(Schedule schedule, long limitMillis) {
         /** A job that missed several times runs once. */
         public long nextMillis(Policy policy, PolicyRun last) {
             return schedule.next(Math.max(policy.getUpdatedMillis(), last.getStartMillis()));
+        }
+    }
+
+    /** @param events the names of the {@code conditions} that send a message */
+    public record Notice(String channel, Set<String> events) {
+        static Notice parse(Json json) {
+            json.allowOnly("notification", "channel", "conditions");
+            Json conditions = json.find("conditions").orElse(Json.EMPTY_OBJECT);
+            String[] events = {"creation", "deletion", "failure", "time_limit_exceeded"};
+            conditions.allowOnly("conditions", events);
+            return new Notice(
+                    PolicyNotice.channelId(json.required("channel")),
+                    Stream.of(events)
+                            .filter(event -> conditions.flag(event, event.equals("creation")))
+                            .collect(Collectors.toSet()));
         }
     }
 
@@ -98,7 +118,7 @@ public record SnapshotPolicy(
         return parse(policy.getName(), Policies.definition(policy));
     }
 
-    /** Rejects unknown keys, {@code notification}, and a name or date format that gives invalid snapshot names. */
+    /** Rejects unknown keys, and a name or date format that gives invalid snapshot names. */
     public static SnapshotPolicy parse(String name, Json policy) {
         policy.allowOnly(
                 "sm_policy",
@@ -113,9 +133,6 @@ public record SnapshotPolicy(
                 "schema_version",
                 "last_updated_time",
                 "enabled_time");
-        if (policy.find("notification").isPresent()) {
-            throw policy.error(ErrorCode.UNSUPPORTED_OPERATION, "[notification] is not supported");
-        }
         Json creation = policy.required("creation");
         creation.allowOnly("creation", "schedule", "time_limit");
         Schedule schedule = Schedule.parse(creation.required("schedule"));
@@ -140,7 +157,8 @@ public record SnapshotPolicy(
                         "timezone",
                         "date_format_timezone"),
                 DateFormat.of(config.textOr("date_format", "yyyy-MM-dd'T'HH:mm:ss")),
-                zone(config));
+                zone(config),
+                policy.find("notification").map(Notice::parse).orElse(null));
         SnapshotCommands.checkName(parsed.repository, parsed.snapshotName(name, 0));
         return parsed;
     }

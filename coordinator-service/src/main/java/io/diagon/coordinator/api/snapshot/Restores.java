@@ -197,6 +197,9 @@ public final class Restores {
                 .collect(Collectors.joining(","));
 
         ClusterState state = ClusterState.UNKNOWN.withIndices(metadata.getIndicesList().stream()
+                // The running jobs of this cluster have their own state. So a pattern finds no system index.
+                .filter(index -> !IndexNames.isSystem(index.getName())
+                        || List.of(expression.split(",", -1)).contains(index.getName()))
                 .map(index ->
                         index.toBuilder().setState(IndexMetadata.State.OPEN).build())
                 .toList());

@@ -12,6 +12,8 @@ import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.search.SearchContext;
+import java.util.Collections;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -372,9 +374,43 @@ public record Access(
 
     /** The failures of a task may quote documents. So only its owner and the readers of all documents get them. */
     public void checkFailuresOf(String owner) {
-        if (!owner.equals(user.principal()) && !to(Action.SEARCH).isUnrestricted()) {
+        if (!maySeeResultsOf(owner)) {
             throw denied("failures of another user");
         }
+    }
+
+    /** Whether the user may see what the user with this principal has read. */
+    public boolean maySeeResultsOf(String owner) {
+        return owner.equals(user.principal()) || readsEverything();
+    }
+
+    /** Whether the user may search all documents and fields of all indices. */
+    public boolean readsEverything() {
+        return to(Action.SEARCH).isUnrestricted();
+    }
+
+    /** For {@code filter_by_backend_roles}. True also if the user {@link #readsEverything}. */
+    public boolean sharesBackendRole(List<String> roles) {
+        return readsEverything() || !Collections.disjoint(user.backendRoles(), roles);
+    }
+
+    /** Fails if objects are filtered by backend roles, and the user could not see a new one. */
+    public void checkBackendRoles(boolean isFiltered) {
+        if (isFiltered && !sharesBackendRole(user.backendRoles())) {
+            throw new SearchException(ErrorCode.FORBIDDEN, "[filter_by_backend_roles] needs a user with backend roles");
+        }
+    }
+
+    /** The same user may search this system index, and nothing else. So the lookups of a query find nothing. */
+    public Access toOnly(String index) {
+        return new Access(
+                Identity.of(user.realm(), user.name(), Privileges.toSearch(index)),
+                UnaryOperator.identity(),
+                "",
+                Action.SEARCH,
+                denials,
+                targets,
+                ComplianceLog.NONE);
     }
 
     /** Whether the user may list and close the scroll or point in time. */

@@ -124,6 +124,22 @@ public enum Action {
     IMPORT_DANGLING(Scope.CLUSTER, "cluster:admin/indices/dangling/import"),
     DELETE_DANGLING(Scope.CLUSTER, "cluster:admin/indices/dangling/delete"),
 
+    // Channels and monitors
+    CREATE_CHANNEL(Scope.CLUSTER, "cluster:admin/opensearch/notifications/configs/create"),
+    UPDATE_CHANNEL(Scope.CLUSTER, "cluster:admin/opensearch/notifications/configs/update"),
+    GET_CHANNEL(Scope.CLUSTER, "cluster:admin/opensearch/notifications/configs/get"),
+    DELETE_CHANNEL(Scope.CLUSTER, "cluster:admin/opensearch/notifications/configs/delete"),
+    LIST_CHANNELS(Scope.CLUSTER, "cluster:admin/opensearch/notifications/channels/get"),
+    CHANNEL_TYPES(Scope.CLUSTER, "cluster:admin/opensearch/notifications/features"),
+    TEST_CHANNEL(Scope.CLUSTER, "cluster:admin/opensearch/notifications/test_notification"),
+    PUT_MONITOR(Scope.CLUSTER, "cluster:admin/opendistro/alerting/monitor/write"),
+    GET_MONITOR(Scope.CLUSTER, "cluster:admin/opendistro/alerting/monitor/get"),
+    SEARCH_MONITORS(Scope.CLUSTER, "cluster:admin/opendistro/alerting/monitor/search"),
+    DELETE_MONITOR(Scope.CLUSTER, "cluster:admin/opendistro/alerting/monitor/delete"),
+    EXECUTE_MONITOR(Scope.CLUSTER, "cluster:admin/opendistro/alerting/monitor/execute"),
+    GET_ALERTS(Scope.CLUSTER, "cluster:admin/opendistro/alerting/alerts/get"),
+    ACKNOWLEDGE_ALERTS(Scope.CLUSTER, "cluster:admin/opendistro/alerting/alerts/ack"),
+
     // Workload groups
     CREATE_WORKLOAD_GROUP(Scope.CLUSTER, "cluster:admin/opensearch/wlm/workload_group/_create"),
     GET_WORKLOAD_GROUP(Scope.CLUSTER, "cluster:admin/opensearch/wlm/workload_group/_get"),

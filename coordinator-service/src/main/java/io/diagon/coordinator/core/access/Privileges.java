@@ -144,7 +144,9 @@ public final class Privileges {
                     hasAllNames,
                     actions,
                     IndexRules.of(permission, user),
-                    administers || tenants.isServer() ? _ -> false : guarded(permission, tenants.tenancy())));
+                    administers
+                            ? _ -> false
+                            : tenants.isServer() ? IndexNames::isSystem : guarded(permission, tenants.tenancy())));
         }
         tenants.mayWrite()
                 .forEach((tenant, mayWrite) ->
@@ -155,10 +157,14 @@ public final class Privileges {
         return new Privileges(cluster, grants, tenants, resources.sign("field masking"));
     }
 
-    /** The results of tasks quote the documents of all users. So a role has to name their index. */
+    /**
+     * The results of tasks quote the documents of all users. So a role has to name their index. None opens a system
+     * index.
+     */
     private static Predicate<String> guarded(Resource.IndexPermission permission, Tenancy tenancy) {
         boolean namesTasks = permission.indexPatterns().contains(IndexNames.TASKS);
-        return name -> tenancy.guards(name) || (!namesTasks && name.equals(IndexNames.TASKS));
+        return name ->
+                tenancy.guards(name) || IndexNames.isSystem(name) || (!namesTasks && name.equals(IndexNames.TASKS));
     }
 
     /** A write may create the first index of a tenant. Only the Dashboards server creates the later ones. */
@@ -180,6 +186,13 @@ public final class Privileges {
     /** Permits these cluster actions, and no index or tenant. */
     public static Privileges of(Set<Action> cluster) {
         return new Privileges(cluster, List.of(), Tenants.NONE, ByteString.EMPTY);
+    }
+
+    /** Permits only the search of the index with this name. */
+    static Privileges toSearch(String index) {
+        Predicate<String> isNamed = index::equals;
+        Grant grant = new Grant(isNamed, false, Set.of(Action.SEARCH), IndexRules.NONE, isNamed.negate());
+        return new Privileges(Set.of(), List.of(grant), Tenants.NONE, ByteString.EMPTY);
     }
 
     /** An estimate without the caches, whose values are soft. Each login compiles its own privileges. */

@@ -41,6 +41,13 @@ public final class Jobs {
     private final Executor threads;
     private final Map<Job, Instant> lastStarts = new ConcurrentHashMap<>();
     private final Set<String> running = ConcurrentHashMap.newKeySet();
+    private volatile boolean isStopped;
+
+    /** A bean with periodic work. The front asks it once. */
+    public interface Source {
+        /** Adds the work. */
+        void schedule(Jobs jobs);
+    }
 
     /** @param threads the work may block them for hours */
     public Jobs(Supplier<ClusterState> states, String nodeId, InstantSource clock, Executor threads) {
@@ -73,23 +80,39 @@ public final class Jobs {
 
     /** Starts all work that is due. It neither blocks nor fails. One thread must call it every second. */
     public void tick() {
-        lastStarts.forEach((job, last) -> inBackground(job.name, () -> {
+        lastStarts.forEach((job, last) -> start(job.name, () -> {
             ClusterState state = states.get();
             Instant now = clock.instant();
-            boolean isOurs = job.isLocal
-                    || state.oldestNode(NodeRole.COORDINATOR)
-                            .filter(node -> node.getId().equals(nodeId))
-                            .isPresent();
+            boolean isOurs = job.isLocal || isOldest(state);
             // The absolute value keeps the jobs running after the clock was set back.
             if (isOurs && Duration.between(last, now).abs().compareTo(job.interval.apply(state)) >= 0) {
                 lastStarts.put(job, now);
-                job.work.apply(state).forEach((object, work) -> inBackground(job.name + " " + object, work));
+                job.work.apply(state).forEach((object, work) -> start(job.name + " " + object, work));
             }
         }));
     }
 
+    /** After this, work that loops ends. */
+    public void stop() {
+        isStopped = true;
+    }
+
+    boolean isStopped() {
+        return isStopped;
+    }
+
+    String nodeId() {
+        return nodeId;
+    }
+
+    boolean isOldest(ClusterState state) {
+        return state.oldestNode(NodeRole.COORDINATOR)
+                .filter(node -> node.getId().equals(nodeId))
+                .isPresent();
+    }
+
     /** Does nothing while the last work with this name runs. */
-    private void inBackground(String name, Runnable work) {
+    void start(String name, Runnable work) {
         if (running.add(name)) {
             threads.execute(() -> {
                 try {

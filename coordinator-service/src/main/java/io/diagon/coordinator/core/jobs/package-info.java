@@ -1,4 +1,4 @@
-/** Periodic work of the cluster, such as that of policies. */
+/** Periodic work: that of the cluster, such as policies, and the jobs that run for a user. */
 @NullMarked
 package io.diagon.coordinator.core.jobs;
 

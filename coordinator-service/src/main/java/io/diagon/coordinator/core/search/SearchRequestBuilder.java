@@ -74,7 +74,7 @@ final class SearchRequestBuilder {
         ClusterState whole = state.get();
         access.checkExpression(whole, expression);
         ClusterState now = access.view(whole);
-        long nowMillis = System.currentTimeMillis();
+        long nowMillis = caller.nowMillis() == 0 ? System.currentTimeMillis() : caller.nowMillis();
         boolean pit = source.hasPointInTime();
         if (pit && !expression.isEmpty()) {
             throw indicesWithPointInTime();

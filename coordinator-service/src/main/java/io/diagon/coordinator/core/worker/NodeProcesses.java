@@ -6,8 +6,10 @@ import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.dsl.json.Json;
+import io.diagon.memory.Sender;
 import io.diagon.protocol.worker.ForwardedRequest;
 import io.diagon.protocol.worker.ProcessMessage;
+import io.diagon.settings.ClusterSettings;
 import io.diagon.worker.Supervisor;
 import io.diagon.worker.WorkerCall;
 import io.diagon.worker.WorkerProcess;
@@ -100,18 +102,28 @@ public final class NodeProcesses implements AutoCloseable {
      */
     public <Q, A> Function<Q, A> job(
             String name, Class<Q> type, Class<A> resultType, Supplier<ClusterState> state, Function<Q, A> work) {
-        return inWorker(JOBS, JOB_TIME, name, type, resultType, state, work);
+        return inWorker(() -> new WorkerCall(JOBS, System.nanoTime(), JOB_TIME), name, type, resultType, state, work);
+    }
+
+    /** The same for work of the current user. It has the time limit of a request, and its user gets the blame. */
+    public <Q, A> Function<Q, A> userJob(
+            String name, Class<Q> type, Class<A> resultType, Supplier<ClusterState> state, Function<Q, A> work) {
+        Supplier<WorkerCall> call = () -> new WorkerCall(
+                Sender.current().user(),
+                System.nanoTime(),
+                ClusterSettings.REQUEST_TIMEOUT.in(state.get().settings()));
+        return inWorker(call, name, type, resultType, state, work);
     }
 
     /** The same for a check of input from a client without a login. It must change nothing. */
     public <Q, A> Function<Q, A> guestCheck(
             String name, Class<Q> type, Class<A> resultType, Supplier<ClusterState> state, Function<Q, A> work) {
-        return inWorker(GUESTS, GUEST_TIME, name, type, resultType, state, work);
+        return inWorker(
+                () -> new WorkerCall(GUESTS, System.nanoTime(), GUEST_TIME), name, type, resultType, state, work);
     }
 
     private <Q, A> Function<Q, A> inWorker(
-            String owner,
-            Duration limit,
+            Supplier<WorkerCall> call,
             String name,
             Class<Q> type,
             Class<A> resultType,
@@ -121,7 +133,7 @@ public final class NodeProcesses implements AutoCloseable {
         if (supervisor == null) {
             return work;
         }
-        return object -> supervisor.call(new WorkerCall(owner, System.nanoTime(), limit), socket -> {
+        return object -> supervisor.call(call.get(), socket -> {
             socket.send(ForwardedRequest.newBuilder()
                     .setJob(message(name, object))
                     .setState(state.get().watchRequest())

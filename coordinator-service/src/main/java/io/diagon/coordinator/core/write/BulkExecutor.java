@@ -126,6 +126,13 @@ public final class BulkExecutor {
         }
     }
 
+    /** The same for several documents, which need only their primaries. The results may be failures. */
+    public List<WriteResult> writeOwn(List<BulkItem> items, RefreshPolicy refresh, Duration timeout) {
+        return executeAll(items, new BulkOptions(Access.UNRESTRICTED, refresh, timeout, 1)).stream()
+                .map(BulkItemResponse::result)
+                .toList();
+    }
+
     /** Is comparable, so a hash table stays fast if a sender chooses names with the same hash. */
     private record Key(String name, boolean requireAlias, WriteOperation.Type type) implements Comparable<Key> {
         Key(BulkItem item) {

@@ -3,6 +3,7 @@ package io.diagon.coordinator.api.lifecycle;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.diagon.coordinator.core.jobs.Schedule;
 import io.diagon.dsl.json.Json;
 import io.diagon.protocol.snapshot.Snapshot;
 import java.nio.charset.StandardCharsets;

@@ -16,7 +16,14 @@ final class BuiltInResources {
     static final String ALL_ACCESS = "all_access";
 
     /** Version 1.0 let users define these, as {@code kind/name}. Such a definition stays in effect. */
-    static final Set<String> ADDED = Set.of("roles/manage_snapshots", "actiongroups/manage_data_streams");
+    static final Set<String> ADDED = Set.of(
+            "roles/manage_snapshots",
+            "roles/alerting_full_access",
+            "roles/alerting_read_access",
+            "roles/alerting_ack_alerts",
+            "roles/notifications_full_access",
+            "roles/notifications_read_access",
+            "actiongroups/manage_data_streams");
 
     private static final List<String> ALL = List.of("*");
     private static final List<String> DASHBOARDS =
@@ -64,6 +71,32 @@ final class BuiltInResources {
                         "Manages repositories and snapshots",
                         List.of("manage_snapshots"),
                         on(ALL, "indices:admin/create", "indices:data/write/index")),
+                role(
+                        "alerting_full_access",
+                        "Manages monitors and their alerts",
+                        List.of(
+                                "cluster:admin/opendistro/alerting/*",
+                                "cluster:admin/opensearch/notifications/channels/get")),
+                role(
+                        "alerting_read_access",
+                        "Reads monitors and their alerts",
+                        List.of(
+                                "cluster:admin/opendistro/alerting/*/get",
+                                "cluster:admin/opendistro/alerting/monitor/search")),
+                role(
+                        "alerting_ack_alerts",
+                        "Reads and acknowledges alerts",
+                        List.of("cluster:admin/opendistro/alerting/alerts/*")),
+                role(
+                        "notifications_full_access",
+                        "Manages channels",
+                        List.of("cluster:admin/opensearch/notifications/*")),
+                role(
+                        "notifications_read_access",
+                        "Reads channels with their addresses",
+                        List.of(
+                                "cluster:admin/opensearch/notifications/*/get",
+                                "cluster:admin/opensearch/notifications/features")),
                 role("kibana_read_only", "Makes OpenSearch Dashboards hide its editors", List.of()),
                 writing(
                         Tenancy.GLOBAL,

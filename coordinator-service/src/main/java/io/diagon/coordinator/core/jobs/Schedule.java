@@ -1,4 +1,4 @@
-package io.diagon.coordinator.api.lifecycle;
+package io.diagon.coordinator.core.jobs;
 
 import com.cronutils.model.CronType;
 import com.cronutils.model.definition.CronDefinitionBuilder;
@@ -11,10 +11,12 @@ import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.function.Function;
 
 /** When a job runs: by a Unix cron expression in a time zone, or at an interval. */
-@FunctionalInterface
 public interface Schedule {
     /** A list of all minutes, hours and days has about 330. */
     int MAX_CRON_LENGTH = 512;
@@ -24,6 +26,32 @@ public interface Schedule {
     /** The first time after this one, in milliseconds since the epoch; {@link Long#MAX_VALUE}: never. */
     long next(long afterMillis);
 
+    /** The last time before this one; 0: there is none. */
+    long previous(long beforeMillis);
+
+    /** The start of a period that ends outside of the schedule. It is as long as the last scheduled one. */
+    default long startOf(long endMillis) {
+        long last = previous(endMillis + 1);
+        return endMillis - (last - previous(last));
+    }
+
+    /** The times that are a multiple of the interval after the start. */
+    static Schedule every(long intervalMillis, long startMillis) {
+        record Interval(long millis, long start) implements Schedule {
+            @Override
+            public long next(long after) {
+                return after < start ? start : start + ((after - start) / millis + 1) * millis;
+            }
+
+            @Override
+            public long previous(long before) {
+                return before <= start ? 0 : start + (before - start - 1) / millis * millis;
+            }
+        }
+        return new Interval(intervalMillis, startMillis);
+    }
+
+    /** Reads an object with a {@code cron} or an {@code interval}. Fails with status 400 if it is malformed. */
     static Schedule parse(Json schedule) {
         schedule.allowOnly("schedule", "cron", "interval");
         try {
@@ -44,12 +72,26 @@ public interface Schedule {
         RequestScope.current().spend(steps / 10);
         ExecutionTime times = ExecutionTime.forCron(
                 new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.UNIX)).parse(expression));
-        return after -> {
-            RequestScope.current().spend(steps);
-            return times.nextExecution(Instant.ofEpochMilli(after).atZone(zone))
-                    .map(next -> next.toInstant().toEpochMilli())
-                    .orElse(Long.MAX_VALUE);
-        };
+        record Cron(ExecutionTime times, ZoneId zone, long steps) implements Schedule {
+            @Override
+            public long next(long after) {
+                return find(times::nextExecution, after, Long.MAX_VALUE);
+            }
+
+            // The library ignores the milliseconds.
+            @Override
+            public long previous(long before) {
+                return find(times::lastExecution, Math.ceilDiv(before, 1000) * 1000, 0);
+            }
+
+            private long find(Function<ZonedDateTime, Optional<ZonedDateTime>> step, long millis, long none) {
+                RequestScope.current().spend(steps);
+                return step.apply(Instant.ofEpochMilli(millis).atZone(zone))
+                        .map(time -> time.toInstant().toEpochMilli())
+                        .orElse(none);
+            }
+        }
+        return new Cron(times, zone, steps);
     }
 
     private static Schedule interval(Json interval) {
@@ -63,6 +105,6 @@ public interface Schedule {
         if (millis < 1000) {
             throw new IllegalArgumentException("the interval is shorter than a second");
         }
-        return after -> after < start ? start : start + ((after - start) / millis + 1) * millis;
+        return every(millis, start);
     }
 }

@@ -1,0 +1,112 @@
+package io.diagon.coordinator.core.jobs;
+
+import io.diagon.coordinator.core.access.Access;
+import io.diagon.coordinator.core.index.IndexCommands;
+import io.diagon.coordinator.core.search.Searches;
+import io.diagon.coordinator.core.search.fanout.DocumentReader;
+import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
+import io.diagon.coordinator.core.search.model.Caller;
+import io.diagon.coordinator.core.search.model.PipelineChoice;
+import io.diagon.coordinator.core.search.model.SearchHits;
+import io.diagon.coordinator.core.search.model.SearchOptions;
+import io.diagon.coordinator.core.write.BulkExecutor;
+import io.diagon.dsl.json.Json;
+import io.diagon.dsl.search.SearchBodyParser;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.memory.CurrentUser;
+import io.diagon.memory.FairShare;
+import io.diagon.memory.RequestBreaker;
+import io.diagon.memory.RequestMemory;
+import io.diagon.protocol.node.RefreshPolicy;
+import io.diagon.protocol.search.FetchedDocument;
+import io.diagon.protocol.write.GetResponse;
+import io.diagon.protocol.write.WriteOperation;
+import io.diagon.protocol.write.WriteResult;
+import java.time.Duration;
+import java.util.List;
+
+/** Reads and writes the documents of system indices, with all permissions. All methods block. Thread-safe. */
+public final class SystemDocuments {
+    /** An alert waits this long for an index without a primary. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private final IndexCommands commands;
+    private final BulkExecutor writes;
+    private final DocumentReader reader;
+    private final Searches searches;
+    private final RequestBreaker breaker;
+
+    public SystemDocuments(
+            IndexCommands commands,
+            BulkExecutor writes,
+            DocumentReader reader,
+            Searches searches,
+            RequestBreaker breaker) {
+        this.commands = commands;
+        this.writes = writes;
+        this.reader = reader;
+        this.searches = searches;
+        this.breaker = breaker;
+    }
+
+    /** Reads from the primary, because a replica may lack the last write. */
+    GetResponse.Document get(SystemIndex index, String id) {
+        if (!index.existsIn(commands.state())) {
+            return GetResponse.Document.getDefaultInstance();
+        }
+        try (RequestMemory memory = breaker.open()) {
+            return reader.read(
+                            List.of(DocumentReader.GetItem.of(index.indexName(), "", id, true)),
+                            DocumentReader.ReadOptions.of(Access.UNRESTRICTED, true, false, "_primary"),
+                            memory)
+                    .getFirst()
+                    .orThrow();
+        }
+    }
+
+    /** The hits of a search; none if the index is missing. */
+    public List<FetchedDocument> search(SystemIndex index, Json body) {
+        if (!index.existsIn(commands.state())) {
+            return List.of();
+        }
+        try (RequestMemory memory = breaker.open()) {
+            return searches
+                    .search(
+                            Caller.ofTask(Access.UNRESTRICTED, memory),
+                            index.indexName(),
+                            (search, context) -> SearchBodyParser.parse(body, search, context),
+                            SearchOptions.DEFAULT.withPipeline(PipelineChoice.NONE))
+                    .hits()
+                    .hits()
+                    .stream()
+                    .map(SearchHits.SearchHit::document)
+                    .toList();
+        } catch (SearchPhaseException failed) {
+            throw failed.ofFirstShard();
+        }
+    }
+
+    /** The results are in the order of the operations, and may be failures. */
+    public List<WriteResult> write(SystemIndex index, List<WriteOperation> operations, RefreshPolicy refresh) {
+        create(index);
+        List<BulkExecutor.BulkItem> items = operations.stream()
+                .map(operation -> new BulkExecutor.BulkItem(index.indexName(), operation, false, null, null))
+                .toList();
+        return writes.writeOwn(items, refresh, TIMEOUT);
+    }
+
+    /** Does nothing if the index exists. It has no owner, because it serves all users. */
+    public void create(SystemIndex index) {
+        if (index.existsIn(commands.state())) {
+            return;
+        }
+        try {
+            CurrentUser.run(FairShare.NO_USER, () -> commands.create(index.definition(), 1, TIMEOUT, TIMEOUT));
+        } catch (SearchException failure) {
+            if (failure.code() != ErrorCode.RESOURCE_ALREADY_EXISTS || !commands.await(index::existsIn, TIMEOUT)) {
+                throw failure;
+            }
+        }
+    }
+}
