@@ -85,3 +85,15 @@ groups:
           summary: The last snapshot is older than a day
           description: Policy {{ $labels.policy }} of cluster {{ $labels.cluster }} has made no whole snapshot for {{ $value | humanizeDuration }}.
           runbook_url: https://diagon.io/docs/guides/runbooks/DiagonSnapshotTooOld.md
+      - alert: DiagonMonitorsFail
+        expr: |
+          label_replace(sum by (cluster, namespace) (rate(diagon_jobs_late_runs_total[5m])) > 0, "problem", "late", "", "")
+          or label_replace(sum by (cluster, namespace) (rate(diagon_jobs_deliveries_total{outcome="failed"}[5m])) > 0, "problem", "deliveries", "", "")
+          or label_replace(sum by (cluster, namespace) (rate(diagon_jobs_unsaved_states_total[5m])) > 0, "problem", "unsaved", "", "")
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: Monitors are late, or cannot send or save
+          description: The monitors of cluster {{ $labels.cluster }} have the problem "{{ $labels.problem }}".
+          runbook_url: https://diagon.io/docs/guides/runbooks/DiagonMonitorsFail.md

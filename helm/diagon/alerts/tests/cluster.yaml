@@ -228,3 +228,27 @@ tests:
               summary: The last snapshot is older than a day
               description: Policy backup of cluster bad has made no whole snapshot for 1d 1h 16m 0s.
               runbook_url: https://diagon.io/docs/guides/runbooks/DiagonSnapshotTooOld.md
+  - name: DiagonMonitorsFail
+    interval: 1m
+    input_series:
+      - series: 'diagon_jobs_deliveries_total{cluster="bad", namespace="search", node="coordinator-0", outcome="failed"}'
+        values: '0+1x60'
+      # A failover makes some runs late
+      - series: 'diagon_jobs_late_runs_total{cluster="good", namespace="search", node="coordinator-0"}'
+        values: '0+10x3 30x57'
+    alert_rule_test:
+      - eval_time: 10m
+        alertname: DiagonMonitorsFail
+        exp_alerts: []
+      - eval_time: 17m
+        alertname: DiagonMonitorsFail
+        exp_alerts:
+          - exp_labels:
+              severity: warning
+              cluster: bad
+              namespace: search
+              problem: deliveries
+            exp_annotations:
+              summary: Monitors are late, or cannot send or save
+              description: The monitors of cluster bad have the problem "deliveries".
+              runbook_url: https://diagon.io/docs/guides/runbooks/DiagonMonitorsFail.md

@@ -24,7 +24,7 @@ import tools.jackson.databind.JsonNode;
 /** Every route needs a login and its permission. A route that {@code routes.txt} lacks fails this test. */
 class RouteAuthorizationTest extends SecureClusterTest {
     private static final Pattern CHOICE = Pattern.compile("<([^<>]*)>");
-    private static final Pattern VALUE = Pattern.compile("\\$(scroll|pit|task|token)");
+    private static final Pattern VALUE = Pattern.compile("\\$(scroll|pit|task|token|monitor)");
 
     /** The requests of each fixture, by its name. */
     private final Map<String, List<Request>> fixtures = new HashMap<>();
@@ -168,7 +168,7 @@ class RouteAuthorizationTest extends SecureClusterTest {
                     .as("%s: %s", request, response.body())
                     .isLessThan(300);
             JsonNode json = JSON.readTree(response.body());
-            Stream.of("_scroll_id", "pit_id", "task", "id")
+            Stream.of("_scroll_id", "pit_id", "task", "id", "_id")
                     .filter(json::has)
                     .forEach(name -> ids.put(fixture, json.get(name).asString()));
         }

@@ -1,0 +1,181 @@
+package io.diagon.coordinator.api.alerting;
+
+import com.google.protobuf.ByteString;
+import io.diagon.coordinator.core.access.Access;
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.jobs.JobStates;
+import io.diagon.coordinator.core.jobs.Outbox;
+import io.diagon.coordinator.http.LocalRequests;
+import io.diagon.coordinator.http.Parameter;
+import io.diagon.coordinator.http.ParameterSet;
+import io.diagon.coordinator.http.RestEndpoint;
+import io.diagon.coordinator.http.RestRequest;
+import io.diagon.coordinator.http.RestResponse;
+import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.dsl.json.Json;
+import io.diagon.dsl.json.JsonMembers;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.index.IndexNames;
+import io.diagon.protocol.jobs.Alert;
+import io.diagon.protocol.jobs.Delivery;
+import io.diagon.protocol.jobs.MonitorProgress;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.springframework.stereotype.Component;
+
+/** Lists and acknowledges alerts. */
+@Component
+final class AlertEndpoint implements RestEndpoint {
+    private static final String ALL = "ALL";
+    private static final Parameter<String> SORT = Parameter.text("sortString");
+    private static final Parameter<String> ORDER = Parameter.text("sortOrder");
+    private static final Parameter<String> MISSING = Parameter.text("missing");
+    private static final Parameter<Integer> SIZE = Parameter.integer("size");
+    private static final Parameter<Integer> FROM = Parameter.integer("startIndex");
+    private static final Parameter<String> TEXT = Parameter.text("searchString");
+    private static final Parameter<String> SEVERITY = Parameter.text("severityLevel");
+    private static final Parameter<String> STATE = Parameter.text("alertState");
+    private static final Parameter<String> MONITOR = Parameter.text("monitorId");
+    private static final Parameter<Void> REFRESH =
+            Parameter.withoutEffect("refresh", "An acknowledgement is visible at once.");
+
+    private final Monitors monitors;
+    private final JobStates states;
+    private final Outbox outbox;
+    private final LocalRequests requests;
+    private final InstantSource clock;
+
+    AlertEndpoint(Monitors monitors, JobStates states, Outbox outbox, LocalRequests requests, InstantSource clock) {
+        this.monitors = monitors;
+        this.states = states;
+        this.outbox = outbox;
+        this.requests = requests;
+        this.clock = clock;
+    }
+
+    @Override
+    public void register(RestRoutes routes) {
+        routes.get(
+                MonitorEndpoint.PATH + "/alerts",
+                Action.GET_ALERTS,
+                this::list,
+                ParameterSet.of(SORT, ORDER, MISSING, SIZE, FROM, TEXT, SEVERITY, STATE, MONITOR));
+        routes.post(
+                MonitorEndpoint.PATH + "/{id}/_acknowledge/alerts",
+                Action.ACKNOWLEDGE_ALERTS,
+                this::acknowledge,
+                REFRESH);
+    }
+
+    private RestResponse list(RestRequest request) {
+        List<Json> filters = new ArrayList<>();
+        Map.of("severity", SEVERITY, "state", STATE, "monitor_id", MONITOR)
+                .forEach((field, parameter) -> request.find(parameter)
+                        .filter(value -> !value.equals(ALL))
+                        .ifPresent(
+                                value -> filters.add(Json.of(value).under(field).under("term"))));
+        request.find(TEXT)
+                .filter(text -> !text.isBlank())
+                .ifPresent(text -> filters.add(Json.of("*" + text + "*")
+                        .under("query")
+                        .with("fields", Json.array(List.of(Json.of("monitor_name"), Json.of("trigger_name"))))
+                        .with("default_operator", Json.of("and"))
+                        .under("query_string")));
+        if (monitors.isFiltered() && !request.access().readsEverything()) {
+            filters.add(sharesRole("monitor_user.backend_roles", request.access()));
+        }
+        Json order = Json.of(request.get(ORDER, "asc"))
+                .under("order")
+                .with("missing", request.find(MISSING).map(Json::of).orElse(null));
+        Json body = within(Json.EMPTY_OBJECT.at("query"), filters)
+                .under("query")
+                .with("from", Json.of(request.get(FROM, 0)))
+                .with("size", Json.of(request.get(SIZE, 20)))
+                .with("track_total_hits", Json.of(true))
+                .with(
+                        "sort",
+                        Json.array(List.of(
+                                order.under(request.get(SORT, "monitor_name.keyword")),
+                                Json.of("desc").under("start_time"))));
+        call("POST /{index}/_refresh", ByteString.EMPTY, request);
+        Json hits = call("POST /{index}/_search", body.toBytes(), request).at("hits");
+        List<Json> alerts = hits.at("hits").elements().stream()
+                .map(hit -> AlertRecords.shownTo(request.access(), hit.at("_source")))
+                .toList();
+        return RestResponse.json(
+                Json.array(alerts).under("alerts").with("totalAlerts", hits.at("total", "value"))::writeTo);
+    }
+
+    private Json call(String route, ByteString body, RestRequest request) {
+        Map<String, String> parameters =
+                new HashMap<>(Map.of("index", IndexNames.ALERTS, "ignore_unavailable", "true"));
+        parameters.put("allow_partial_search_results", "false");
+        return Json.parse(
+                requests.call(Access.UNRESTRICTED, request.memory(), route, parameters, body, clock.millis()),
+                request.memory());
+    }
+
+    /** @param query JSON's null: all documents */
+    static Json within(Json query, List<Json> filters) {
+        return Json.array(filters)
+                .under("filter")
+                .with("must", query.isNull() ? null : query)
+                .under("bool");
+    }
+
+    static Json sharesRole(String field, Access access) {
+        return Json.array(access.user().backendRoles().stream().map(Json::of).toList())
+                .under(field)
+                .under("terms");
+    }
+
+    /** It writes the state of the monitor, so a run that has not seen it loses its conflict and runs again. */
+    private RestResponse acknowledge(RestRequest request) {
+        request.json().allowOnly("acknowledgement", "alerts");
+        Set<String> ids = new LinkedHashSet<>(request.json().required("alerts").asTexts());
+        StoredMonitor stored = monitors.get(request.variable("id"), request.access());
+        Map<String, Alert.State> found = new HashMap<>();
+        var _ = states.read(stored.job());
+        JobStates.Version result = states.update(stored.job(), state -> {
+            found.clear();
+            MonitorProgress.Builder progress = MonitorRun.progressOf(state).toBuilder();
+            List<Delivery> records = new ArrayList<>();
+            for (Alert.Builder alert : progress.getAlertsBuilderList()) {
+                found.put(alert.getId(), alert.getState());
+                if (ids.contains(alert.getId()) && alert.getState() == Alert.State.ACTIVE) {
+                    alert.setState(Alert.State.ACKNOWLEDGED).setAcknowledgedMillis(clock.millis());
+                    records.add(AlertRecords.next(stored.id(), progress, alert));
+                }
+            }
+            return Outbox.add(state.toBuilder(), records, clock.millis())
+                    .setProgress(progress.build().toByteString())
+                    .build();
+        });
+        if (!result.isSaved()) {
+            throw new SearchException(ErrorCode.UNAVAILABLE_SHARDS, "the state of the monitor cannot be written");
+        }
+        outbox.deliver(stored.job(), Outbox.RECORDS);
+        Map<Boolean, List<String>> bySuccess =
+                ids.stream().collect(Collectors.partitioningBy(id -> found.get(id) == Alert.State.ACTIVE));
+        return RestResponse.object(json -> {
+            JsonMembers.writeTexts(json, "success", bySuccess.getOrDefault(true, List.of()));
+            JsonMembers.writeObjects(
+                    json,
+                    "failed",
+                    bySuccess.getOrDefault(false, List.of()),
+                    id -> json.writeStringProperty("id", id)
+                            .writeStringProperty(
+                                    "failed_reason",
+                                    found.containsKey(id)
+                                            ? "Alert is in state " + found.get(id) + " and can not be acknowledged."
+                                            : "Alert: " + id + " does not exist (it may have already completed)."));
+        });
+    }
+}
