@@ -26,8 +26,8 @@ class MonitorSecurityTest extends SecureClusterTest {
     private final WebhookReceiver receiver = new WebhookReceiver();
     private final Client limited = user("limited", """
         {"cluster_permissions": ["cluster:admin/opendistro/alerting/*"], "index_permissions": [
-          {"index_patterns": ["staff"], "allowed_actions": ["read"], "dls": "{\\"term\\":
-            {\\"team\\": \\"sales\\"}}", "fls": ["~pay"]},
+          {"index_patterns": ["staff"], "allowed_actions": ["read"], "fls": ["~pay"],
+           "dls": "{\\"term\\": {\\"team\\": \\"sales\\"}}"},
           {"index_patterns": [".*"], "allowed_actions": ["*"]}]}""");
 
     @BeforeEach
