@@ -90,6 +90,9 @@ static bool may_run_on_event_loop(const v1::Aggregation& a) {
 static std::unique_ptr<Aggregator> make_any(const v1::Aggregation& a, const AggregationContext& context) {
   const DepthGuard guard("the aggregation");
   if (!may_run_on_event_loop(a) || !a.script_fields().empty()) EventLoop::leave();
+  if (context.schema().settings().is_rollup()) {
+    if (auto summaries = make_of_rollup(a, context)) return summaries;
+  }
   if (!a.script_fields().empty()) return make_with_script_fields(a, context);
   switch (a.kind_case()) {
     case v1::Aggregation::kTerms: return make_any_terms(a, context);
@@ -139,10 +142,11 @@ std::unique_ptr<Aggregator> make_aggregator(const v1::Aggregation& aggregation, 
 
 SubAggregators::SubAggregators(const Aggregations& aggregations, const AggregationContext& context)
     : context_(context) {
+  const bool may_share = context.profiler == nullptr && !context.schema().settings().is_rollup();
   for (const auto& aggregation : aggregations) {
     names_.push_back(aggregation.name());
     std::unique_ptr<Aggregator> shared;
-    for (size_t i = 0; !shared && context.profiler == nullptr && i < std::min(aggregators_.size(), kMaxShared); ++i)
+    for (size_t i = 0; !shared && may_share && i < std::min(aggregators_.size(), kMaxShared); ++i)
       shared = share_stats(aggregation, aggregations[static_cast<int>(i)], *aggregators_[i]);
     aggregators_.push_back(shared ? std::move(shared) : make_aggregator(aggregation, context));
   }

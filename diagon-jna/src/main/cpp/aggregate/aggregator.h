@@ -259,6 +259,9 @@ std::unique_ptr<Aggregator> make_stats(const v1::Aggregation& aggregation, const
 // Returns null unless both aggregations are avg, min, max, sum or stats of the same values.
 std::unique_ptr<Aggregator> share_stats(const v1::Aggregation& aggregation, const v1::Aggregation& earlier,
                                         Aggregator& collector);
+// For an index with index.plugins.rollup_index. Returns null if the usual aggregator gives the right result. Fails with
+// kIllegalArgument if the summaries cannot answer the aggregation.
+std::unique_ptr<Aggregator> make_of_rollup(const v1::Aggregation& aggregation, const AggregationContext& context);
 std::unique_ptr<Aggregator> make_value_count(const v1::ValueSource& source, const AggregationContext& context);
 // percentiles, percentile_ranks and median_absolute_deviation.
 std::unique_ptr<Aggregator> make_percentiles(const v1::PercentilesAggregation& aggregation, const char* name,

@@ -9,6 +9,7 @@
 #include <utility>
 #include <vector>
 
+#include "base/error.h"
 #include "columns/sorted_values.h"
 
 namespace diagon {
@@ -115,6 +116,19 @@ double HyperLogLog::estimate() const {
   for (uint32_t rank = ranks; rank >= 1; --rank) z = 0.5 * (z + counts[rank]);
   z += m * sigma(counts[0] / m);
   return std::round(m * m / (2 * std::numbers::ln2 * z));
+}
+
+HyperLogLog HyperLogLog::read(const v1::CardinalityPartial& in) {
+  const uint32_t precision = in.precision();
+  const std::string& registers = in.registers();
+  auto is_rank = [&](char rank) { return static_cast<uint8_t>(rank) <= 65 - precision; };
+  if (precision < 4 || precision > kMaxPrecision || !std::ranges::all_of(registers, is_rank) ||
+      (!registers.empty() && registers.size() != size_t{1} << precision))
+    reject_argument("a sketch of distinct values is malformed");
+  HyperLogLog sketch(precision);
+  sketch.registers_.assign(registers.begin(), registers.end());
+  for (uint64_t hash : in.hashes()) sketch.add(hash);
+  return sketch;
 }
 
 void HyperLogLog::write(v1::CardinalityPartial& out) const {

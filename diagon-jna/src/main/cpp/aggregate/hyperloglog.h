@@ -32,6 +32,9 @@ class HyperLogLog {
   // Equal to HyperLogLog.estimate of the coordinator.
   double estimate() const;
   void write(v1::CardinalityPartial& out) const;
+  // Reads the output of `write`. Fails with kIllegalArgument if it is no sketch.
+  static HyperLogLog read(const v1::CardinalityPartial& in);
+  uint32_t precision() const noexcept { return precision_; }
   // The precision, between 4 and 18, at which counts up to the threshold are close to exact.
   static uint32_t precision_for(uint32_t threshold) noexcept;
 

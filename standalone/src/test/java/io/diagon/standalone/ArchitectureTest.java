@@ -49,17 +49,25 @@ class ArchitectureTest {
 
     /** The features of the coordinator's {@code api} that use other features. */
     private static final Map<String, Set<String>> USED_FEATURES = Map.of(
-            "cat", Set.of("cluster", "snapshot", "tasks"),
-            "cluster", Set.of("ingest"),
-            "index", Set.of("tasks"),
-            "lifecycle", Set.of("cluster", "snapshot", "tasks"),
-            "reindex", Set.of("search", "tasks"),
-            "tasks", Set.of("cluster"));
+            "cat",
+            Set.of("cluster", "snapshot", "tasks"),
+            "cluster",
+            Set.of("ingest"),
+            "index",
+            Set.of("tasks"),
+            "lifecycle",
+            Set.of("cluster", "snapshot", "tasks", "transforms"),
+            "reindex",
+            Set.of("search", "tasks"),
+            "search",
+            Set.of("cluster", "tasks"),
+            "tasks",
+            Set.of("cluster"));
 
     /** The packages that run only in a worker. */
     private static final String[] OF_WORKERS = """
         io.diagon.sql.. io.diagon.coordinator.api.sql io.diagon.ingest.processors io.diagon.analysis.lucene..
-        io.diagon.analysis.worker..""".split("\\s");
+        io.diagon.analysis.worker.. io.diagon.coordinator.api.otlp""".split("\\s");
 
     /** The libraries that any code of a master, a data node or a coordinator's front may use. */
     private static final String[] FOUNDATION = """
@@ -222,6 +230,7 @@ class ArchitectureTest {
         "ingest.pipeline.PipelineParser, parse",
         "script.ScriptThreads, call",
         "coordinator.core.admin.AnalyzeClient, analyze",
+        "coordinator.api.otlp.LogsEndpoint, export",
         "coordinator.http.BodyDecoder, convert"
     })
     void anEntranceToOpenEndedWorkRequiresTheWorker(String type, String method) {

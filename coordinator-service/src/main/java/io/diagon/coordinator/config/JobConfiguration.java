@@ -11,6 +11,8 @@ import io.diagon.coordinator.core.notifications.Channels;
 import io.diagon.coordinator.core.notifications.Notifier;
 import io.diagon.coordinator.core.notifications.SmtpLogins;
 import io.diagon.coordinator.core.worker.FrontClient;
+import io.diagon.coordinator.http.JobLogins;
+import io.diagon.coordinator.http.SystemRetention;
 import java.util.List;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -27,6 +29,8 @@ import org.springframework.core.env.Environment;
     Channels.class,
     Notifier.class,
     SystemDocuments.class,
+    JobLogins.class,
+    SystemRetention.class,
     JobStates.class,
     Outbox.class,
     JobTurns.class,

@@ -68,6 +68,7 @@ public final class LocalRequests {
                             target.path(),
                             new ParameterValues(values),
                             body,
+                            "",
                             part,
                             access,
                             Peer.UNKNOWN));

@@ -52,6 +52,7 @@ enum Placement {
             Action.HOT_THREADS,
             Action.KNN_STATS,
             Action.EMBEDDING_STATS,
+            Action.ASYNCHRONOUS_SEARCH_STATS,
             Action.PROMETHEUS,
             Action.LIST_TASKS,
             Action.CANCEL_TASKS,

@@ -66,6 +66,7 @@ public record RemoteRoute(RemoteClusters clusters, String path, Action action, H
                         path,
                         ParameterValues.of(part),
                         part.getJson(),
+                        "",
                         request.memory(),
                         request.access().to(action),
                         request.peer()),

@@ -443,6 +443,7 @@ final class RestDispatcher implements AutoCloseable {
                             target.path(),
                             new ParameterValues(parameters),
                             body.content(),
+                            request.headers().get(HttpHeaderNames.CONTENT_TYPE, ""),
                             scope instanceof FrontScope front ? front.memory() : body.memory(),
                             target.access(),
                             login.peer()));

@@ -18,6 +18,7 @@ import java.util.Optional;
  * @param path the original path, without the query
  * @param parameters the decoded path variables and URL parameters
  * @param body empty: none
+ * @param contentType of the body, as the client has sent it; empty: unknown
  * @param memory accounts for the heap memory of the request until its response is written
  */
 public record RestRequest(
@@ -25,6 +26,7 @@ public record RestRequest(
         String path,
         ParameterValues parameters,
         ByteString body,
+        String contentType,
         RequestMemory memory,
         Access access,
         Peer peer) {

@@ -65,6 +65,7 @@ public final class RestCalls {
                             parts[0],
                             new ParameterValues(parameters),
                             bytes,
+                            "",
                             new RequestBreaker(() -> Long.MAX_VALUE).open(),
                             Access.UNRESTRICTED,
                             Peer.UNKNOWN));

@@ -174,6 +174,9 @@ public record FeatureGate(Map<String, Integer> levels) {
             Map.entry("diagon.v1.ShardSearchRequest.sort_bound", 2),
             Map.entry("diagon.v1.NodeQueryRequest.continues_scroll", 2),
             Map.entry("diagon.v1.SchemaSettings.refuses_unmapped_fields", 2),
+            Map.entry("diagon.v1.SchemaSettings.is_rollup", 2),
+            Map.entry("diagon.v1.ShardResult.stable_operations", 2),
+            Map.entry("diagon.v1.SearchContext.Reader.stable_operations", 2),
             Map.entry("diagon.v1.AwaitMappingsRequest.revisions", 2),
             // They never leave the process of a data node.
             Map.entry("diagon.v1.TextRequest.hexagons", 2),

@@ -5,6 +5,7 @@ import io.diagon.error.SearchException;
 import io.diagon.memory.RequestScope;
 import io.diagon.text.LowerCase;
 import java.nio.charset.StandardCharsets;
+import java.util.Set;
 
 /** Checks the names of indices and aliases. */
 public final class IndexNames {
@@ -16,7 +17,10 @@ public final class IndexNames {
 
     public static final String ALERTS = ".diagon-alerts";
     public static final String MONITORS = ".diagon-monitors";
+    public static final String SEARCHES = ".diagon-searches";
+    public static final String FINDINGS = ".diagon-findings";
 
+    private static final Set<String> SYSTEM = Set.of(JOBS, ALERTS, MONITORS, SEARCHES, FINDINGS);
     private static final int MAX_BYTES = 255;
     private static final String FORBIDDEN = "\\/*?\"<>| ,";
 
@@ -24,7 +28,7 @@ public final class IndexNames {
 
     /** Whether the coordinators keep an index with this name for jobs. */
     public static boolean isSystem(String name) {
-        return name.equals(JOBS) || name.equals(ALERTS) || name.equals(MONITORS);
+        return SYSTEM.contains(name);
     }
 
     /** An index name must be a valid alias name in lowercase. Fails with {@code INVALID_INDEX_NAME}. */

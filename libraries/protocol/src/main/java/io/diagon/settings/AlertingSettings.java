@@ -3,7 +3,7 @@ package io.diagon.settings;
 import java.time.Duration;
 import java.util.List;
 
-/** The cluster settings of monitors and channels. */
+/** The cluster settings of monitors, channels and asynchronous searches. */
 public final class AlertingSettings {
     static final SettingCatalogue ALL = new SettingCatalogue();
 
@@ -17,7 +17,7 @@ public final class AlertingSettings {
             "plugins.scheduled_jobs.enabled",
             "true",
             ValueType.bool(),
-            "whether [monitors](../guides/alerting.md) run");
+            "whether [monitors](../guides/alerting.md), transforms and rollups run");
     public static final Setting<Integer> MAX_MONITORS = ALL.dynamic(
             "plugins.alerting.monitor.max_monitors",
             Integer.toString(MOST_MONITORS),
@@ -28,6 +28,11 @@ public final class AlertingSettings {
             "60d",
             ValueType.duration("0s"),
             "how long an alert stays after its end");
+    public static final Setting<Duration> FINDING_RETENTION = ALL.dynamic(
+            "plugins.alerting.finding_history_retention_period",
+            "60d",
+            ValueType.duration("0s"),
+            "how long a finding of a document monitor stays");
     public static final Setting<Boolean> FILTERS_MONITORS = ALL.dynamic(
             "plugins.alerting.filter_by_backend_roles",
             "false",
@@ -43,6 +48,22 @@ public final class AlertingSettings {
             "127.0.0.0/8,::1/128,169.254.0.0/16,fe80::/10,fd00:ec2::254/128,100.100.100.200/32," + NODES,
             ValueType.list(),
             "the networks and host names that [channels](../guides/notifications.md#addresses) must not call");
+
+    public static final Setting<Duration> MAX_KEEP_ALIVE = ALL.dynamic(
+            "plugins.asynchronous_search.max_keep_alive",
+            "5d",
+            ValueType.duration("1m"),
+            "the longest `keep_alive` of an [asynchronous search](../guides/asynchronous-search.md)");
+    public static final Setting<Duration> MAX_WAIT = ALL.dynamic(
+            "plugins.asynchronous_search.max_wait_for_completion_timeout",
+            "1m",
+            ValueType.duration("0s"),
+            "its longest `wait_for_completion_timeout`");
+    public static final Setting<Duration> MAX_RUNNING_TIME = ALL.dynamic(
+            "plugins.asynchronous_search.max_search_running_time",
+            "12h",
+            ValueType.duration("1s"),
+            "it is cancelled after this time, or after a day");
 
     private AlertingSettings() {}
 }

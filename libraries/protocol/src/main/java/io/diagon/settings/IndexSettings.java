@@ -213,6 +213,11 @@ public final class IndexSettings {
             "true",
             ValueType.bool(),
             "whether queries, aggregations and, unlike in OpenSearch, `docvalue_fields` may name unmapped fields");
+    public static final Setting<Boolean> IS_ROLLUP = ALL.fixed(
+            "index.plugins.rollup_index",
+            "false",
+            ValueType.bool(),
+            "whether the documents are the groups of a [rollup](../guides/transforms.md#rollups), which sets this");
     public static final Setting<Integer> MAX_DOCVALUE_FIELDS = ALL.dynamic(
             "index.max_docvalue_fields_search", "100", ValueType.integer(0), "`docvalue_fields` per search");
     public static final Setting<Integer> MAX_TERMS =

@@ -19,6 +19,7 @@ public final class SettingLevels {
                             ClusterSettings.MAX_SHARD_MEMORY,
                             IndexSettings.MAX_POINT_IN_TIME_SLICES,
                             IndexSettings.ALLOWS_UNMAPPED_FIELDS,
+                            IndexSettings.IS_ROLLUP,
                             IndexSettings.PRIMARIES_PER_NODE))
             .flatMap(List::stream)
             .toList();

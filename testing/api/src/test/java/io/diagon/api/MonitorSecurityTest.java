@@ -6,6 +6,7 @@ import io.diagon.testing.ClusterContents;
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
 import io.diagon.testing.WebhookReceiver;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -42,6 +43,58 @@ class MonitorSecurityTest extends SecureClusterTest {
     void clear() {
         ClusterContents.delete(new RestClient(URL, LOGIN));
         receiver.close();
+    }
+
+    @Test
+    void transformsFindingsAndStoredSearchesShowNothingHidden() {
+        Client analyst = user("analyst", """
+            {"cluster_permissions": ["cluster:admin/opendistro/*", "cluster:admin/opensearch/alerting/*"],
+             "index_permissions": [{"index_patterns": ["sums"], "allowed_actions": ["*"]},
+              {"index_patterns": ["staff"], "allowed_actions": ["read"], "fls": ["~pay"],
+               "dls": "{\\"term\\": {\\"team\\": \\"sales\\"}}"}]}""");
+        String transform = """
+            {"transform": {"schedule": {"interval": {"period": 1, "unit": "Seconds"}}, "continuous": true,
+              "page_size": 9,
+              "source_index": "staff", "target_index": "%s", "groups": [{"terms": {"source_field": "%s.keyword"}}]}}""";
+        assertThat(analyst.status("PUT", "/_plugins/_transform/t", transform.formatted("other", "team")))
+                .isEqualTo(403);
+        assertThat(analyst.status("PUT", "/_plugins/_transform/t", transform.formatted("sums", "pay")))
+                .isEqualTo(400);
+        analyst.ok("PUT", "/_plugins/_transform/t", transform.formatted("sums", "team"));
+        String monitor = """
+            {"name": "m", "monitor_type": "doc_level_monitor", "schedule": {"period": {"interval": 1,
+              "unit": "SECONDS"}},
+             "inputs": [{"doc_level_input": {"indices": ["staff"], "queries": [{"name": "all", "query": "*"}]}}],
+             "triggers": [{"name": "t", "severity": "1", "condition": {"script": {"source": "query[name=all]"}}}]}""";
+        ADMIN.ok("POST", MONITORS, monitor);
+        analyst.ok("POST", MONITORS, monitor);
+        ADMIN.ok("PUT", "/staff/_doc/hiddenid", "{\"team\": \"hiddenteam\"}");
+        ADMIN.ok("PUT", "/staff/_doc/3?refresh", "{\"team\": \"sales\", \"pay\": \"hiddenpay\"}");
+        String findings = "/_plugins/_alerting/findings/_search";
+        Poll.until(
+                "both have found theirs",
+                () -> ADMIN.ok("GET", findings, "").path("total_findings").asInt() == 3);
+        Poll.until(
+                "the transform has both",
+                () -> analyst.ok("GET", "/sums/_search", "").toString().contains("_count\":2"));
+
+        String search = "/_plugins/_asynchronous_search";
+        String submit = search + "?index=staff&keep_on_completion&wait_for_completion_timeout=1m";
+        String own = search + "/" + analyst.ok("POST", submit, "").path("id").asString();
+        for (String path : List.of(findings, "/sums/_search", own)) {
+            assertThat(analyst.ok("GET", path, "").toString()).contains("sales").doesNotContain("hidden");
+        }
+        assertThat(analyst.ok("GET", MONITORS + "/alerts", "").toString()).doesNotContain("hidden");
+        String other = search + "/" + ADMIN.ok("POST", submit, "").path("id").asString();
+        assertThat(List.of(analyst.status("GET", other, ""), analyst.status("DELETE", other, "")))
+                .containsOnly(404);
+        analyst.ok("DELETE", own, "");
+        ADMIN.ok("DELETE", API + "internalusers/analyst", "");
+        Poll.until(
+                "the transform has stopped",
+                () -> ADMIN.ok("GET", "/_plugins/_transform/t/_explain", "")
+                        .toString()
+                        .contains("is gone"));
     }
 
     @Test

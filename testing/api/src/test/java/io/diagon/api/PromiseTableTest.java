@@ -1,5 +1,6 @@
 package io.diagon.api;
 
+import io.diagon.testing.ClusterContents;
 import io.diagon.testing.RestClient;
 import io.diagon.testing.Suite;
 import io.diagon.testing.promises.IndexState;
@@ -82,6 +83,7 @@ class PromiseTableTest extends SecureClusterTest {
 
     @AfterAll
     static void stopNodes() {
+        ClusterContents.awaitEndOfJobs(new RestClient(URL, LOGIN));
         NODES.values().parallelStream().forEach(ConfigurableApplicationContext::close);
         NODES.clear();
     }

@@ -24,7 +24,7 @@ import tools.jackson.databind.JsonNode;
 /** Every route needs a login and its permission. A route that {@code routes.txt} lacks fails this test. */
 class RouteAuthorizationTest extends SecureClusterTest {
     private static final Pattern CHOICE = Pattern.compile("<([^<>]*)>");
-    private static final Pattern VALUE = Pattern.compile("\\$(scroll|pit|task|token|monitor)");
+    private static final Pattern VALUE = Pattern.compile("\\$(scroll|pit|task|token|monitor|search)");
 
     /** The requests of each fixture, by its name. */
     private final Map<String, List<Request>> fixtures = new HashMap<>();
@@ -154,11 +154,11 @@ class RouteAuthorizationTest extends SecureClusterTest {
     }
 
     /**
-     * Only the user who has opened a scroll or a point in time may read it, so that user gets all permissions for a
-     * moment.
+     * Only the user who has opened a scroll, a point in time or a search may read it, so that user gets all permissions
+     * for a moment.
      */
     private void restore(String fixture) {
-        boolean isOwned = fixture.equals("scroll") || fixture.equals("pit");
+        boolean isOwned = List.of("scroll", "pit", "search").contains(fixture);
         if (isOwned) {
             ADMIN.ok("PUT", API + "rolesmapping/all_access", "{\"users\": [\"permitted\"]}");
         }

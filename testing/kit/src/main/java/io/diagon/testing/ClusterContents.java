@@ -8,11 +8,11 @@ public final class ClusterContents {
     private ClusterContents() {}
 
     /**
-     * Deletes indices, repositories, templates, pipelines, stored code, policies, monitors, channels, workload groups,
+     * Deletes indices, repositories, templates, pipelines, stored code, policies, jobs, channels, workload groups,
      * open searches and settings. Users and roles stay.
      */
     public static void delete(RestClient rest) {
-        deleteMonitors(rest);
+        deleteJobs(rest);
         JsonNode settings = rest.get("/_cluster/settings");
         for (String scope : List.of("persistent", "transient")) {
             if (!settings.path(scope).isEmpty()) {
@@ -50,13 +50,20 @@ public final class ClusterContents {
         rest.get("/_udf").propertyNames().forEach(name -> rest.ok("DELETE", "/_udf/" + name, ""));
     }
 
-    private static void deleteMonitors(RestClient rest) {
+    private static void deleteJobs(RestClient rest) {
         String monitors = "/_plugins/_alerting/monitors/";
         JsonNode hits = rest.send("POST", monitors + "_search", "{\"size\": 10000}")
                 .json()
                 .at("/hits/hits");
         hits.forEach(hit -> rest.ok("DELETE", monitors + hit.path("_id").asString(), ""));
-        if (!hits.isEmpty()) {
+        boolean hadJobs = !hits.isEmpty();
+        for (String path : List.of("/_plugins/_transform/", "/_plugins/_rollup/jobs/")) {
+            for (JsonNode id : rest.send("GET", path + "?size=10000", "").json().findValues("_id")) {
+                rest.ok("DELETE", path + id.asString() + (path.contains("transform") ? "?force" : ""), "");
+                hadJobs = true;
+            }
+        }
+        if (hadJobs) {
             awaitEndOfJobs(rest);
         }
         String configs = "/_plugins/_notifications/configs/";

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the outcome of one period to the alerts of one trigger. A failure never completes an alert. It puts the alert
- * without a key into the state {@code ERROR}, which is the only alert unless the trigger selects buckets.
+ * without a key into the state {@code ERROR}, which is the only alert unless the trigger selects buckets or documents.
  */
 final class AlertChanges {
     /** As in OpenSearch. */
@@ -61,7 +61,12 @@ final class AlertChanges {
             complete(known);
             known = null;
         }
-        Alert.Builder alert = own(known, match.key()).setSinceMillis(since).setContent(match.content());
+        Alert.Builder alert = own(known, match.key()).setSinceMillis(since);
+        if (trigger.condition() instanceof QueryCondition) {
+            alert.setDocument(match.content());
+        } else {
+            alert.setContent(match.content());
+        }
         switch (alert.getState()) {
             case PENDING -> after.add(hasLasted ? begin(alert, Alert.State.ACTIVE) : new Changed(alert, null));
             case ERROR ->

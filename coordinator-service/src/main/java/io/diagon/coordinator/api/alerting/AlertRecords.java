@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /** An alert as JSON: for the index of alerts and its API, and for scripts and templates. */
 final class AlertRecords {
     /** The member of a record with {@link Alert#getReader}. */
-    private static final String READER = "reader";
+    static final String READER = "reader";
 
     private static final String HIDDEN = "only the user of the monitor sees the reason";
 
@@ -27,6 +27,7 @@ final class AlertRecords {
     static Delivery next(String monitorId, MonitorProgressOrBuilder monitor, Alert.Builder alert) {
         alert.setVersion(alert.getVersion() + 1);
         Map<String, @Nullable Object> record = members(alert);
+        Findings.OF_TEMPLATES.forEach(record::remove);
         record.put("monitor_id", monitorId);
         record.put("monitor_version", monitor.getMonitorVersion());
         record.put("monitor_name", monitor.getMonitorName());
@@ -78,6 +79,9 @@ final class AlertRecords {
         if (!alert.getContent().isEmpty()) {
             members.put("agg_alert_content", JsonMaps.read(alert.getContent()));
         }
+        if (!alert.getDocument().isEmpty()) {
+            members.putAll(JsonMaps.readObject(alert.getDocument()));
+        }
         return members;
     }
 
@@ -100,13 +104,16 @@ final class AlertRecords {
         return members;
     }
 
-    /** Buckets and failures may quote documents. So only their reader, and the readers of all documents, get them. */
+    /**
+     * Buckets, findings and failures may quote documents. So only their reader, and the readers of all documents, get
+     * them.
+     */
     static Json shownTo(Access access, Json record) {
         Json shown = record.with(READER, null);
         if (access.maySeeResultsOf(record.textOr(READER, ""))) {
             return shown;
         }
-        return shown.with("agg_alert_content", null)
+        return shown.without(List.of("agg_alert_content", "related_doc_ids"))
                 .with("alert_history", Json.array(List.of()))
                 .with(
                         "error_message",

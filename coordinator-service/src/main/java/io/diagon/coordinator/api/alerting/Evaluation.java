@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The input and the conditions of a monitor in one period. One thread uses it. */
@@ -25,14 +26,15 @@ final class Evaluation {
     private final MonitorInput.Reading reading;
     private final ScriptThreads threads;
     private final Map<String, @Nullable Object> result;
+    private final Optional<Findings> findings;
     private int alerts;
     private long contentBytes;
 
     /**
      * A part of the result that meets a condition.
      *
-     * @param key empty unless it is a bucket
-     * @param content the JSON of {@code agg_alert_content}
+     * @param key empty unless it is a bucket or a finding
+     * @param content the JSON of {@code agg_alert_content}, or {@link Alert#getDocument}
      */
     record Match(String key, ByteString content) {}
 
@@ -50,12 +52,21 @@ final class Evaluation {
         }
     }
 
-    /** Reads the input. */
-    Evaluation(Monitor monitor, MonitorInput.Reading reading, ScriptThreads threads) {
+    /**
+     * Reads the input.
+     *
+     * @param findings null unless the monitor is on documents
+     */
+    Evaluation(Monitor monitor, MonitorInput.Reading reading, ScriptThreads threads, @Nullable Findings findings) {
         this.monitor = monitor;
         this.reading = reading;
         this.threads = threads;
-        this.result = monitor.input().read(reading);
+        this.findings = Optional.ofNullable(findings);
+        this.result = findings == null ? ((MonitorInput.Request) monitor.input()).read(reading) : findings.byQuery();
+    }
+
+    Optional<Findings> findings() {
+        return findings;
     }
 
     /** {@code ctx.results}. Scripts may change it, and templates then see that, as in OpenSearch. */
@@ -91,6 +102,8 @@ final class Evaluation {
                     Map<String, @Nullable Object> own = new MonitorInput.Ppl(query).read(reading);
                     yield Outcome.of(count(own) > 0, rowsOf(own));
                 }
+                case QueryCondition queries ->
+                    new Outcome(threads.call(scripts -> findings.orElseThrow().select(queries, scripts)), Map.of(), "");
                 case BucketCondition buckets -> new Outcome(select(buckets), Map.of(), "");
             };
         } catch (SearchException failure) {

@@ -48,6 +48,9 @@ final class ExecuteEndpoint implements RestEndpoint {
     /** Two weeks of minutes. */
     private static final int MAX_PERIODS = 20_160;
 
+    /** As in OpenSearch, the trial of a document monitor reads the last documents of each shard. */
+    private static final int LOOK_BACK = 10;
+
     private static final Parameter<Boolean> DRY_RUN = Parameter.flag("dryrun");
     private static final Parameter<String> PERIOD_END = Parameter.text("period_end");
     private static final Parameter<String> FROM = Parameter.text("from");
@@ -130,7 +133,7 @@ final class ExecuteEndpoint implements RestEndpoint {
         Map<String, @Nullable Object> input = new LinkedHashMap<>(Map.of("results", List.of()));
         MonitorRun.Result result;
         try {
-            Evaluation evaluation = jobs.read(stored, period, request.access(), request.memory());
+            Evaluation evaluation = jobs.read(stored, before, period, request.access(), request.memory(), LOOK_BACK);
             input.put("results", evaluation.results());
             input.putAll(evaluation.rows());
             input.put("error", null);
@@ -188,7 +191,13 @@ final class ExecuteEndpoint implements RestEndpoint {
         report.putAll(outcome.context());
         Map<String, Map<String, @Nullable Object>> actions = new LinkedHashMap<>();
         report.put("action_results", actions);
-        if (!(result.trigger().condition() instanceof BucketCondition)) {
+        if (result.trigger().condition() instanceof QueryCondition) {
+            report.put(
+                    "triggeredDocs",
+                    outcome.matches().stream()
+                            .flatMap(match -> Json.parse(match.content()).at("related_doc_ids").asTexts().stream())
+                            .toList());
+        } else if (!(result.trigger().condition() instanceof BucketCondition)) {
             result.messages().forEach(message -> actions.put(message.action().id(), send(message, isDry)));
             return report;
         }
@@ -251,7 +260,7 @@ final class ExecuteEndpoint implements RestEndpoint {
             JobKind.Period period = new JobKind.Period(schedule.previous(end), end);
             MonitorRun.Result result = jobs.newRun(
                             stored, period, request.access().user().principal())
-                    .evaluate(state, jobs.read(stored, period, request.access(), request.memory()));
+                    .evaluate(state, jobs.read(stored, state, period, request.access(), request.memory(), 0));
             state = JobState.newBuilder()
                     .setProgress(result.progress().toByteString())
                     .build();

@@ -27,6 +27,9 @@ final class Messages {
 
     private static final int LIFETIME_FACTOR = 4;
 
+    /** As in OpenSearch, more alerts about documents share one message. */
+    private static final int MAX_SINGLE_DOCUMENTS = 50;
+
     private final MonitorRun run;
     private final Trigger trigger;
     private final Map<String, @Nullable Object> ctx;
@@ -51,8 +54,13 @@ final class Messages {
             }
             List<Changed> due =
                     alerts.stream().filter(changed -> isDue(action, changed)).toList();
-            if (action.isPerAlert()) {
-                due.forEach(changed -> add(action, changed.alert().getId(), run.now(), List.of(changed)));
+            if (action.isPerAlert()
+                    && !(trigger.condition() instanceof QueryCondition && due.size() > MAX_SINGLE_DOCUMENTS)) {
+                due.forEach(changed -> add(
+                        action,
+                        changed.alert().getId(),
+                        changed.alert().getDocument().isEmpty() ? run.now() : 0,
+                        List.of(changed)));
             } else if (!due.isEmpty()) {
                 add(action, trigger.id(), run.now(), due);
             }
@@ -145,6 +153,8 @@ final class Messages {
             own.put("newAlerts", variables.apply(Change.NEW));
             own.put("dedupedAlerts", variables.apply(Change.DEDUPED));
             own.put("completedAlerts", variables.apply(Change.COMPLETED));
+        } else if (trigger.condition() instanceof QueryCondition) {
+            own.put("alerts", variables.apply(Change.NEW));
         }
         try {
             return Notification.newBuilder()

@@ -65,6 +65,7 @@ record Monitor(
                 switch (type.asText()) {
                     case "query_level_monitor", "cluster_metrics_monitor" -> Trigger.Kind.QUERY_LEVEL_TRIGGER;
                     case "bucket_level_monitor" -> Trigger.Kind.BUCKET_LEVEL_TRIGGER;
+                    case "doc_level_monitor" -> Trigger.Kind.DOCUMENT_LEVEL_TRIGGER;
                     case "ppl_monitor" -> Trigger.Kind.PPL_TRIGGER;
                     default ->
                         throw type.error(
@@ -86,6 +87,10 @@ record Monitor(
                         .count()
                 > JobStates.MAX_CHANNELS) {
             throw json.invalid("a monitor may use [" + JobStates.MAX_CHANNELS + "] channels");
+        }
+        if (input instanceof DocumentInput && json.flag("should_create_single_alert_for_findings", false)) {
+            throw json.error(
+                    ErrorCode.UNSUPPORTED_OPERATION, "[should_create_single_alert_for_findings] is not supported");
         }
         boolean isEnabled = json.flag("enabled", true);
         Monitor monitor = new Monitor(

@@ -22,10 +22,12 @@ import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The request that a monitor makes in each period. */
-sealed interface MonitorInput {
-    /** Returns {@code ctx.results[0]}. Fails unless the response is complete. */
-    Map<String, @Nullable Object> read(Reading reading);
+/** The data that a monitor reads in each period. */
+sealed interface MonitorInput permits MonitorInput.Request, DocumentInput {
+    sealed interface Request extends MonitorInput {
+        /** Returns {@code ctx.results[0]}. Fails unless the response is complete. */
+        Map<String, @Nullable Object> read(Reading reading);
+    }
 
     /** The requests of one period, for one user. */
     record Reading(LocalRequests requests, Access access, RequestMemory memory, JobKind.Period period) {
@@ -48,13 +50,14 @@ sealed interface MonitorInput {
                         .parse(input.required("ppl_input").textOr("query_language", "ppl"), "query_language");
                 yield new Ppl(input.required("ppl_input").required("query").asText());
             }
+            case DOCUMENT_LEVEL_TRIGGER -> DocumentInput.parse(input);
             case BUCKET_LEVEL_TRIGGER -> Search.parse(input);
             case QUERY_LEVEL_TRIGGER -> input.find("uri").isPresent() ? Metrics.parse(input) : Search.parse(input);
         };
     }
 
     /** {@code now} is the end of the period, so a late run finds what a punctual one would have found. */
-    record Search(String indices, Template body) implements MonitorInput {
+    record Search(String indices, Template body) implements Request {
         static Search parse(Json input) {
             input.allowOnly("input", "search");
             Json search = input.required("search");
@@ -100,7 +103,7 @@ sealed interface MonitorInput {
     }
 
     /** The result has the members {@code rows}, as objects, and {@code total}. */
-    record Ppl(String query) implements MonitorInput {
+    record Ppl(String query) implements Request {
         @Override
         public Map<String, @Nullable Object> read(Reading reading) {
             Map<String, @Nullable Object> response =
@@ -119,7 +122,7 @@ sealed interface MonitorInput {
     }
 
     /** @param indices empty: all */
-    record Metrics(Api api, String indices) implements MonitorInput {
+    record Metrics(Api api, String indices) implements Request {
         /**
          * @param route the path of its route; with indices, {@code %s} is the element with them
          * @param member takes a response that is a list

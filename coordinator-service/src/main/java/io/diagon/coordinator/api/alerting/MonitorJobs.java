@@ -1,15 +1,17 @@
 package io.diagon.coordinator.api.alerting;
 
-import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
+import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.access.Secrets;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.jobs.JobKind;
 import io.diagon.coordinator.core.notifications.Channels;
+import io.diagon.coordinator.core.search.Searches;
+import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
+import io.diagon.coordinator.core.search.model.Caller;
+import io.diagon.coordinator.http.JobLogins;
 import io.diagon.coordinator.http.LocalRequests;
-import io.diagon.coordinator.http.RestSecurity;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestBreaker;
@@ -19,12 +21,7 @@ import io.diagon.protocol.cluster.Resource;
 import io.diagon.protocol.jobs.Delivery;
 import io.diagon.protocol.jobs.JobState;
 import io.diagon.protocol.jobs.MonitorProgress;
-import io.diagon.protocol.worker.ForwardedUser;
 import io.diagon.script.ScriptThreads;
-import io.netty.handler.codec.http.DefaultHttpRequest;
-import io.netty.handler.codec.http.HttpMethod;
-import io.netty.handler.codec.http.HttpRequest;
-import io.netty.handler.codec.http.HttpVersion;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -33,10 +30,13 @@ import org.springframework.stereotype.Component;
 /** Runs monitors on their schedules, with the present permissions of their last editors. Thread-safe. */
 @Component
 final class MonitorJobs implements JobKind {
+    private static final int MAX_WAITING_BYTES = 4 << 20;
+
     private final ClusterStateWatcher watcher;
+    private final Searches searches;
     private final Channels channels;
     private final Secrets secrets;
-    private final Optional<RestSecurity> security;
+    private final JobLogins logins;
     private final LocalRequests requests;
     private final RequestBreaker breaker;
     private final ScriptThreads threads;
@@ -44,17 +44,19 @@ final class MonitorJobs implements JobKind {
 
     MonitorJobs(
             ClusterStateWatcher watcher,
+            Searches searches,
             Channels channels,
             Secrets secrets,
-            Optional<RestSecurity> security,
+            JobLogins logins,
             LocalRequests requests,
             RequestBreaker breaker,
             ScriptThreads threads,
             InstantSource clock) {
         this.watcher = watcher;
+        this.searches = searches;
         this.channels = channels;
         this.secrets = secrets;
-        this.security = security;
+        this.logins = logins;
         this.requests = requests;
         this.breaker = breaker;
         this.threads = threads;
@@ -67,7 +69,7 @@ final class MonitorJobs implements JobKind {
     }
 
     @Override
-    public Optional<Timing> timing(Resource definition) {
+    public Optional<Timing> timing(Resource definition, JobState state) {
         StoredMonitor stored = StoredMonitor.of(definition);
         Monitor monitor = stored.monitor();
         return monitor.isEnabled()
@@ -75,7 +77,10 @@ final class MonitorJobs implements JobKind {
                         stored.schedule(),
                         stored.sinceMillis(),
                         monitor.delayMillis(),
-                        monitor.input() instanceof MonitorInput.Search))
+                        monitor.input() instanceof MonitorInput.Search,
+                        monitor.input() instanceof DocumentInput
+                                && MonitorRun.progressOf(state).getScan().getIsBehind()
+                                && !isFull(state)))
                 : Optional.empty();
     }
 
@@ -84,7 +89,8 @@ final class MonitorJobs implements JobKind {
         StoredMonitor stored = StoredMonitor.of(definition);
         try (RequestMemory memory = breaker.open()) {
             RequestScope.current().detach(memory::abandon);
-            Evaluation input = read(stored, period, accessOf(stored), memory);
+            Access access = logins.accessOf(stored.purpose(), stored.login(), MonitorEndpoint.PATH + "/" + stored.id());
+            Evaluation input = read(stored, state, period, access, memory, 0);
             return toJob(newRun(stored, period, stored.editor()).evaluate(state, input));
         } catch (SearchException failure) {
             throw new SearchException(failure.code(), Monitor.reasonOf(failure), failure);
@@ -103,8 +109,47 @@ final class MonitorJobs implements JobKind {
         return MonitorRun.deleted(name, progress, progress.getAlertsList(), clock.millis());
     }
 
-    Evaluation read(StoredMonitor stored, Period period, Access access, RequestMemory memory) {
-        return new Evaluation(stored.monitor(), new MonitorInput.Reading(requests, access, memory, period), threads);
+    /** @param lookBack a document monitor without positions reads so many of the last operations of each shard */
+    Evaluation read(
+            StoredMonitor stored, JobState state, Period period, Access access, RequestMemory memory, int lookBack) {
+        Findings findings = null;
+        if (stored.monitor().input() instanceof DocumentInput input) {
+            Caller caller = Caller.ofTask(access.to(Action.SEARCH), memory).at(period.endMillis());
+            findings = new Findings(stored, scan(stored, input, state, caller, lookBack), period.endMillis(), secrets);
+        }
+        return new Evaluation(
+                stored.monitor(), new MonitorInput.Reading(requests, access, memory, period), threads, findings);
+    }
+
+    private DocumentScan.Result scan(
+            StoredMonitor stored, DocumentInput input, JobState state, Caller caller, int lookBack) {
+        MonitorProgress progress = MonitorRun.progressOf(state);
+        if (isFull(state)) {
+            throw new SearchException(
+                    ErrorCode.REJECTED_EXECUTION, "the earlier findings and alerts cannot be written");
+        }
+        ClusterState cluster = watcher.current();
+        boolean readsSources = stored.monitor().triggers().stream()
+                .flatMap(trigger -> trigger.actions().stream())
+                .anyMatch(action -> action.showsDocuments(cluster));
+        caller.access().require(Action.SEARCH);
+        try (DocumentScan scan = new DocumentScan(searches, input, caller, false)) {
+            return scan.scan(
+                    progress.hasScan() ? progress.getScan() : scan.start(lookBack),
+                    stored.monitor().json().required("last_update_time").asLong(),
+                    readsSources,
+                    cluster);
+        } catch (SearchPhaseException failed) {
+            throw failed.ofFirstShard();
+        }
+    }
+
+    /** A document monitor waits for the writes of its records, because a full outbox would drop them. */
+    private static boolean isFull(JobState state) {
+        return state.getOutboxList().stream()
+                        .mapToLong(each -> each.getRecord().size())
+                        .sum()
+                > MAX_WAITING_BYTES;
     }
 
     MonitorRun newRun(StoredMonitor stored, Period period, String reader) {
@@ -113,30 +158,5 @@ final class MonitorJobs implements JobKind {
 
     private static Result toJob(MonitorRun.Result result) {
         return new Result(result.progress().toByteString(), result.deliveries());
-    }
-
-    /** A monitor from a time without security, or from another cluster, has no user. */
-    private Access accessOf(StoredMonitor stored) {
-        if (security.isEmpty()) {
-            return Access.UNRESTRICTED;
-        }
-        ByteString login = secrets.open(stored.purpose(), stored.login())
-                .filter(_ -> Secrets.isSealed(stored.login()))
-                .orElseThrow(MonitorJobs::userIsGone);
-        HttpRequest logged = new DefaultHttpRequest(
-                HttpVersion.HTTP_1_1, HttpMethod.POST, MonitorEndpoint.PATH + "/" + stored.id() + "/_execute");
-        try {
-            return security.get()
-                    .forwarded(logged, ForwardedUser.parseFrom(login), "")
-                    .authorize(Action.ACCOUNT);
-        } catch (InvalidProtocolBufferException damaged) {
-            throw userIsGone();
-        } catch (SearchException refused) {
-            throw refused.code() == ErrorCode.UNAUTHENTICATED ? userIsGone() : refused;
-        }
-    }
-
-    private static SearchException userIsGone() {
-        return new SearchException(ErrorCode.FORBIDDEN, "the user of the monitor is gone, so store the monitor again");
     }
 }

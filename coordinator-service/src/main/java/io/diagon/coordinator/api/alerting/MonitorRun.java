@@ -77,11 +77,19 @@ final class MonitorRun {
     }
 
     Result evaluate(JobState state, Evaluation input) {
+        input.findings().ifPresent(findings -> {
+            records.addAll(findings.records(reader));
+            next.setScan(findings.scan().progress());
+        });
         return apply(state, input.results(), input::of);
     }
 
     /** The input has failed. */
     Result fail(JobState state, String reason) {
+        MonitorProgress before = progressOf(state);
+        if (before.hasScan()) {
+            next.setScan(before.getScan().toBuilder().setIsBehind(false));
+        }
         return apply(state, List.of(), (_, _) -> Evaluation.Outcome.failed(reason));
     }
 
@@ -99,13 +107,21 @@ final class MonitorRun {
             ctx.putAll(outcome.context());
             ctx.put("error", outcome.failure().isEmpty() ? null : outcome.failure());
             List<Changed> alerts = new AlertChanges(
-                            trigger, before, now(), reader, key -> idOf(trigger.id(), key, now()))
+                            trigger,
+                            before,
+                            now(),
+                            reader,
+                            key -> idOf(trigger.id(), key, isFinding(trigger, key) ? 0 : now()))
                     .apply(outcome);
             triggers.add(new OfTrigger(trigger, outcome, alerts, new Messages(this, trigger, ctx).about(alerts)));
             keep(before, alerts, state);
         }
         known.values().forEach(ofRemoved -> records.addAll(deleted(stored.id(), next, ofRemoved, now())));
         return new Result(next.build(), records, triggers);
+    }
+
+    private static boolean isFinding(Trigger trigger, String key) {
+        return trigger.condition() instanceof QueryCondition && !key.isEmpty();
     }
 
     /** The last records of the alerts of a trigger or a monitor that is gone. */
@@ -143,7 +159,7 @@ final class MonitorRun {
                             || !alert.getFailuresList().equals(old.getFailuresList()))) {
                 records.add(AlertRecords.next(stored.id(), next, alert));
             }
-            if (alert.getState() != Alert.State.COMPLETED) {
+            if (alert.getState() != Alert.State.COMPLETED && alert.getDocument().isEmpty()) {
                 next.addAlerts(alert);
             }
         }

@@ -12,6 +12,7 @@ import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.coordinator.http.Revisions;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.SearchException;
 import io.diagon.index.IndexNames;
@@ -85,7 +86,8 @@ final class MonitorSearchEndpoint implements RestEndpoint {
                         System.currentTimeMillis()),
                 request.memory());
         List<Json> hits = response.at("hits", "hits").elements().stream()
-                .map(hit -> hit.withAll(MonitorEndpoint.versionOf(
+                .map(hit -> hit.withAll(Revisions.of(
+                                hit.required("_id").asText(),
                                 hit.at("_source", REVISION).asLong()))
                         .with(
                                 "_source",

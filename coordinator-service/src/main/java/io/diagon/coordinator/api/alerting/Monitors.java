@@ -1,12 +1,20 @@
 package io.diagon.coordinator.api.alerting;
 
+import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.FeatureLevels;
 import io.diagon.coordinator.core.access.Access;
+import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.access.Identity;
 import io.diagon.coordinator.core.access.Secrets;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.core.jobs.JobKind;
+import io.diagon.coordinator.core.jobs.JobStates;
+import io.diagon.coordinator.core.jobs.JobTurns;
 import io.diagon.coordinator.core.notifications.Channels;
+import io.diagon.coordinator.core.search.NewDocuments;
+import io.diagon.coordinator.core.search.Searches;
+import io.diagon.coordinator.core.search.fanout.SearchPhaseException;
+import io.diagon.coordinator.core.search.model.Caller;
 import io.diagon.coordinator.http.LocalRequests;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.dsl.json.Json;
@@ -14,6 +22,9 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.Resource;
+import io.diagon.protocol.jobs.IndexPosition;
+import io.diagon.protocol.jobs.MonitorProgress;
+import io.diagon.protocol.jobs.ScanProgress;
 import io.diagon.protocol.script.Script;
 import io.diagon.script.ScriptThreads;
 import io.diagon.settings.AlertingSettings;
@@ -24,6 +35,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -36,6 +48,8 @@ final class Monitors {
     private static final String RBAC_ROLES = "rbac_roles";
 
     private final IndexCommands commands;
+    private final Searches searches;
+    private final JobStates states;
     private final Channels channels;
     private final Secrets secrets;
     private final ScriptThreads threads;
@@ -44,12 +58,16 @@ final class Monitors {
 
     Monitors(
             IndexCommands commands,
+            Searches searches,
+            JobStates states,
             Channels channels,
             Secrets secrets,
             ScriptThreads threads,
             LocalRequests requests,
             InstantSource clock) {
         this.commands = commands;
+        this.searches = searches;
+        this.states = states;
         this.channels = channels;
         this.secrets = secrets;
         this.threads = threads;
@@ -123,7 +141,6 @@ final class Monitors {
         return roles;
     }
 
-    /** A channel may be created later, unless backend roles decide who may use it. */
     private Trigger check(Trigger trigger, Monitor monitor, Access access) {
         Script script =
                 switch (trigger.condition()) {
@@ -134,23 +151,21 @@ final class Monitors {
                                         () -> buckets.check(((MonitorInput.Search) monitor.input())
                                                 .bodyOf(new JobKind.Period(0, 0))))
                                 .script();
+                    case QueryCondition queries ->
+                        Monitor.at("condition", () -> queries.check((DocumentInput) monitor.input()))
+                                .script();
                     case Trigger.OnRows _, Trigger.OnRowCount _ -> null;
                 };
         if (script != null) {
             Monitor.at("condition.script", () -> threads.call(scripts -> scripts.compile(script)));
         }
         Monitor.each("actions", trigger.actions(), action -> {
-            Optional<Channels.Stored> found = channels.find(action.channel());
-            if (!channels.isVisible(found.map(Channels.Stored::backendRoles).orElse(List.of()), access)) {
+            channels.checkUse(action.channel(), access);
+            if (action.showsDocuments(commands.state()) && !(monitor.input() instanceof DocumentInput)) {
                 throw new SearchException(
-                        ErrorCode.FORBIDDEN, "the user shares no backend role with channel [" + action.channel() + "]");
+                        ErrorCode.UNSUPPORTED_OPERATION, "only a document monitor has [sample_documents]");
             }
-            found.ifPresent(channel -> {
-                if (!channel.channel().type().isReceiver()) {
-                    throw SearchException.invalid("[destination_id] is no channel [" + channel.id() + "]");
-                }
-            });
-            return action.check(commands.state());
+            return action;
         });
         return trigger;
     }
@@ -163,25 +178,56 @@ final class Monitors {
                     + AlertingSettings.MAX_MONITORS.name() + "] allows [" + limit + "]");
         }
         FeatureLevels.requireReached(commands.state().featureLevel(), FeatureLevels.VERSION_1_1, StoredMonitor.KIND);
+        Optional<ScanProgress> start = Optional.empty();
         if (stored.monitor().isEnabled()) { // so a broken monitor can be disabled
-            tryInput(stored, request);
+            start = tryInput(stored, request);
         }
         store(stored.resource().toBuilder());
+        start.ifPresent(positions -> begin(stored, positions));
         return StoredMonitor.of(
                 stored.resource().toBuilder().setRevision(stored.revision() + 1).build());
     }
 
-    /** Refuses a malformed or forbidden input. An index may be missing or unavailable now. */
-    private void tryInput(StoredMonitor stored, RestRequest request) {
+    /** A document monitor finds what is written after its start. An edit keeps the positions in its old indices. */
+    private void begin(StoredMonitor stored, ScanProgress start) {
+        boolean isNew = stored.monitor()
+                .json()
+                .at("enabled_time")
+                .isSameAs(stored.monitor().json().at("last_update_time"));
+        ClusterState cluster = commands.state();
+        states.update(stored.job(), state -> {
+            MonitorProgress.Builder progress = MonitorRun.progressOf(state).toBuilder();
+            Map<String, IndexPosition> positions = new TreeMap<>(
+                    NewDocuments.Positions.of(start.getPositionsList()).byName());
+            if (!isNew) {
+                positions.putAll(NewDocuments.Positions.of(progress.getScan().getPositionsList())
+                        .byName());
+            }
+            return JobTurns.withRevision(state, stored.revision() + 1, cluster)
+                    .setProgress(progress.setScan(ScanProgress.newBuilder().addAllPositions(positions.values()))
+                            .build()
+                            .toByteString())
+                    .build();
+        });
+    }
+
+    /**
+     * Refuses a malformed or forbidden input. An index may be missing or unavailable now. Returns the present positions
+     * of a document monitor.
+     */
+    private Optional<ScanProgress> tryInput(StoredMonitor stored, RestRequest request) {
         long now = clock.millis();
         JobKind.Period period = new JobKind.Period(stored.schedule().startOf(now), now);
         var reading = new MonitorInput.Reading(requests, request.access(), request.memory(), period);
         try {
+            if (stored.monitor().input() instanceof DocumentInput input) {
+                return Monitor.at("inputs[0]", () -> tryQueries(input, request));
+            }
             Monitor.at(
                     "inputs[0]",
                     () -> stored.monitor().input() instanceof MonitorInput.Search search
                             ? search.search(reading, search.bodyOf(period), true)
-                            : stored.monitor().input().read(reading));
+                            : ((MonitorInput.Request) stored.monitor().input()).read(reading));
             if (stored.monitor().input() instanceof MonitorInput.Ppl(String query)) {
                 Monitor.each(
                         "triggers",
@@ -194,6 +240,18 @@ final class Monitors {
             if (failure.code().status() == 400 || failure.code() == ErrorCode.FORBIDDEN) {
                 throw failure;
             }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<ScanProgress> tryQueries(DocumentInput input, RestRequest request) {
+        request.access().require(Action.SEARCH);
+        Caller caller = Caller.ofTask(request.access().to(Action.SEARCH), request.memory());
+        DocumentScan.check(searches, input, caller);
+        try (DocumentScan scan = new DocumentScan(searches, input, caller, true)) {
+            return Optional.of(scan.start(0));
+        } catch (SearchPhaseException unavailable) {
+            return Optional.empty();
         }
     }
 

@@ -2,11 +2,11 @@ package io.diagon.coordinator.api.alerting;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
-import com.google.common.hash.Hashing;
 import io.diagon.coordinator.core.access.Identity;
 import io.diagon.coordinator.core.access.Secrets;
 import io.diagon.coordinator.core.jobs.JobKind;
 import io.diagon.coordinator.core.jobs.Schedule;
+import io.diagon.coordinator.http.JobLogins;
 import io.diagon.dsl.json.Json;
 import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.Resource;
@@ -75,8 +75,7 @@ record StoredMonitor(
     }
 
     private static String purpose(String id, Json monitor) {
-        return JobKind.jobOf(KIND, id)
-                + Hashing.sha256().hashBytes(monitor.toBytes().toByteArray());
+        return JobLogins.purpose(JobKind.jobOf(KIND, id), monitor);
     }
 
     String id() {

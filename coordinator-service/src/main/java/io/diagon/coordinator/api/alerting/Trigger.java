@@ -24,6 +24,7 @@ record Trigger(
     enum Kind {
         QUERY_LEVEL_TRIGGER,
         BUCKET_LEVEL_TRIGGER,
+        DOCUMENT_LEVEL_TRIGGER,
         PPL_TRIGGER;
 
         String label() {
@@ -31,7 +32,7 @@ record Trigger(
         }
     }
 
-    sealed interface Condition permits OnResult, OnRowCount, OnRows, BucketCondition {}
+    sealed interface Condition permits OnResult, OnRowCount, OnRows, BucketCondition, QueryCondition {}
 
     /** A script on {@code ctx}. */
     record OnResult(Script script) implements Condition {}
@@ -55,6 +56,9 @@ record Trigger(
             throw given.invalid("this [monitor_type] needs a [" + kind.label() + "]");
         }
         Json json = isWrapped ? given.required(kind.label()) : given;
+        if (kind == Kind.DOCUMENT_LEVEL_TRIGGER && json.find("for").isPresent()) {
+            throw json.invalid("a trigger on documents has no [for]");
+        }
         Json own = json.without(List.of("id", "name", "severity", "for", "actions"));
         Condition condition = kind == Kind.PPL_TRIGGER ? ofPpl(own) : ofScript(own, kind);
         List<TriggerAction> actions = Monitor.each(
@@ -94,6 +98,9 @@ record Trigger(
         Json condition = json.required("condition");
         if (kind == Kind.BUCKET_LEVEL_TRIGGER) {
             return BucketCondition.parse(condition);
+        }
+        if (kind == Kind.DOCUMENT_LEVEL_TRIGGER) {
+            return QueryCondition.parse(condition);
         }
         condition.allowOnly("condition", "script");
         return new OnResult(ScriptParser.script(condition.required("script"), Script.Context.PROCESSOR_CONDITIONAL));

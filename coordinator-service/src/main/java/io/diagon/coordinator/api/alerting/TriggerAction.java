@@ -5,8 +5,6 @@ import io.diagon.coordinator.core.notifications.Channels;
 import io.diagon.dsl.ScriptParser;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.template.Template;
-import io.diagon.error.ErrorCode;
-import io.diagon.error.SearchException;
 import io.diagon.protocol.script.Script;
 import io.diagon.settings.ValueType;
 import io.diagon.text.UpperCase;
@@ -65,8 +63,9 @@ record TriggerAction(
                             .map(given -> Trigger.withLang(given, "mustache"))
                             .orElse(null));
         }
-        // As in OpenSearch, only a trigger on buckets has a policy.
-        Json scope = kind == Trigger.Kind.BUCKET_LEVEL_TRIGGER
+        // As in OpenSearch, only a trigger on buckets or documents has a policy.
+        boolean isOnDocuments = kind == Trigger.Kind.DOCUMENT_LEVEL_TRIGGER;
+        Json scope = isOnDocuments || kind == Trigger.Kind.BUCKET_LEVEL_TRIGGER
                 ? json.at("action_execution_policy", "action_execution_scope")
                 : Json.EMPTY_OBJECT;
         if (scope.isObject()) {
@@ -79,7 +78,7 @@ record TriggerAction(
                 json.find("subject_template").map(ScriptParser::template).orElse(null),
                 ScriptParser.template(json.required("message_template")),
                 isThrottled ? Monitor.amount(json.required("throttle"), "throttle", "value") : 0,
-                changes(json, scope),
+                changes(json, isOnDocuments ? Json.EMPTY_OBJECT : scope),
                 scope.find("per_execution").isEmpty(),
                 shown);
     }
@@ -110,15 +109,15 @@ record TriggerAction(
         return changes;
     }
 
-    /** Fails if a template is malformed. */
-    TriggerAction check(ClusterState state) {
-        Stream.of(subject, message).filter(Objects::nonNull).forEach(script -> {
-            Template template = Monitor.at(
-                    script.equals(message) ? "message_template" : "subject_template", () -> Template.of(script, state));
-            if (template.source().matches("(?s).*\\{\\{[^}]*sample_documents.*")) {
-                throw new SearchException(ErrorCode.UNSUPPORTED_OPERATION, "[sample_documents] is not supported");
-            }
-        });
-        return this;
+    /** Fails if a template is malformed. Returns whether one shows {@code sample_documents}. */
+    boolean showsDocuments(ClusterState state) {
+        List<Template> templates = Stream.of(subject, message)
+                .filter(Objects::nonNull)
+                .map(script -> Monitor.at(
+                        script.equals(message) ? "message_template" : "subject_template",
+                        () -> Template.of(script, state)))
+                .toList();
+        return templates.stream()
+                .anyMatch(template -> template.source().matches("(?s).*\\{\\{[^}]*sample_documents.*"));
     }
 }

@@ -46,7 +46,7 @@ public final class NodeWriter {
     }
 
     /** Writes the first members of a response for which nodes were asked. */
-    static void writeHeader(ClusterState state, int total, int failed, JsonGenerator json) {
+    public static void writeHeader(ClusterState state, int total, int failed, JsonGenerator json) {
         json.writeObjectPropertyStart("_nodes");
         json.writeNumberProperty("total", total);
         json.writeNumberProperty("successful", total - failed);

@@ -2,6 +2,7 @@ package io.diagon.coordinator.api.lifecycle;
 
 import io.diagon.coordinator.api.snapshot.RepositoryClient;
 import io.diagon.coordinator.api.snapshot.SnapshotCommands;
+import io.diagon.coordinator.api.transforms.PolicyTransforms;
 import io.diagon.coordinator.core.admin.ShardBroadcast;
 import io.diagon.coordinator.core.admin.StatsCollector;
 import io.diagon.coordinator.core.index.IndexCommands;
@@ -29,5 +30,6 @@ public interface IndexAction {
             SnapshotCommands snapshots,
             Notifier notifier,
             JobRunner jobs,
+            PolicyTransforms transforms,
             InstantSource clock) {}
 }

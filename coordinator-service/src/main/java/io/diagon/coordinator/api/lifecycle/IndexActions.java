@@ -6,12 +6,14 @@ import io.diagon.cluster.Snapshots;
 import io.diagon.coordinator.api.lifecycle.IndexCondition.Measure;
 import io.diagon.coordinator.api.snapshot.SnapshotCommands;
 import io.diagon.coordinator.api.snapshot.SnapshotOptions;
+import io.diagon.coordinator.api.transforms.PolicyTransforms;
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.ShardBroadcast;
 import io.diagon.coordinator.core.index.AliasJson;
 import io.diagon.coordinator.core.index.IndexBlocks;
 import io.diagon.coordinator.core.index.IndexOptions;
+import io.diagon.coordinator.core.notifications.JobNotice;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -96,7 +98,8 @@ final class IndexActions {
                                     TIMEOUT);
                     return true;
                 });
-            case "notification" -> notification(PolicyNotice.parse(options));
+            case "notification" -> notification(JobNotice.parse(options));
+            case "rollup", "transform" -> only(options, summary(name, options.required("ism_" + name)), "ism_" + name);
             case "delete" -> only(options, IndexActions::delete);
             default -> throw options.error(ErrorCode.UNSUPPORTED_OPERATION, "action is not supported [" + name + "]");
         };
@@ -137,6 +140,7 @@ final class IndexActions {
                         .forEach(change -> access.checkAlias(change.getAlias(), index));
             }
             case "notification" -> {} // the author of the policy has chosen the receiver
+            case "rollup", "transform" -> PolicyTransforms.authorize(access);
             case "open" -> access.require(Action.OPEN_INDEX, index);
             case "close" -> access.require(Action.CLOSE_INDEX, index);
             case "delete" -> access.require(Action.DELETE_INDEX, index);
@@ -162,15 +166,23 @@ final class IndexActions {
     }
 
     /** The index waits until the receiver has accepted the message, as in OpenSearch. */
-    private static IndexAction notification(PolicyNotice notice) {
+    private static IndexAction notification(JobNotice notice) {
         return (index, cluster) -> {
-            Delivery message =
-                    notice.about(index, index.getManaged(), cluster.commands().state());
+            Delivery message = PolicyProgress.tell(
+                    notice, index, index.getManaged(), cluster.commands().state());
             try {
                 cluster.notifier().send(message.getChannel(), message.getNotification(), message.getKey());
             } catch (SearchException failure) {
                 throw failed(failure.toFailure().getReason()); // so the limits of [retry] apply
             }
+            return true;
+        };
+    }
+
+    private static IndexAction summary(String kind, Json options) {
+        PolicyTransforms.check(kind, options);
+        return (index, cluster) -> {
+            cluster.transforms().run(kind, options, index);
             return true;
         };
     }

@@ -3,6 +3,7 @@ package io.diagon.coordinator.api.lifecycle;
 import io.diagon.coordinator.api.lifecycle.IndexCondition.Measure;
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.jobs.Schedule;
+import io.diagon.coordinator.core.notifications.JobNotice;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.SearchException;
 import io.diagon.index.Wildcards;
@@ -170,7 +171,9 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
         return Stream.of(
                                 "transitions.conditions.no_alias",
                                 "actions.rollover.prevent_empty_rollover",
-                                "actions.rollover.any_of")
+                                "actions.rollover.any_of",
+                                "actions.rollup",
+                                "actions.transform")
                         .anyMatch(path -> !policy.valuesAt("states." + path).isEmpty())
                 || policy.valuesAt("states.actions.allocation.wait_for").stream()
                         .anyMatch(Json::asBoolean);
@@ -188,7 +191,7 @@ public record IndexPolicy(String defaultState, Map<String, State> states, List<T
                 "policy_id",
                 "last_updated_time",
                 "schema_version");
-        policy.find("error_notification").ifPresent(PolicyNotice::parse);
+        policy.find("error_notification").ifPresent(JobNotice::parse);
         Map<String, State> states = new LinkedHashMap<>();
         for (Json state : policy.required("states").asList()) {
             state.allowOnly("state", "name", "actions", "transitions");

@@ -1,6 +1,7 @@
 package io.diagon.coordinator.api.lifecycle;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.core.notifications.JobNotice;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.ClusterCommand;
@@ -29,7 +30,7 @@ public final class ManagedIndices {
     static final String NEEDS_STATE =
             "The new policy deletes indices and differs in the state of this one, so change_policy needs a [state]";
 
-    private static final Set<String> LONG_ACTIONS = Set.of("force_merge", "snapshot");
+    private static final Set<String> LONG_ACTIONS = Set.of("force_merge", "snapshot", "rollup", "transform");
 
     private final IndexAction.Clients cluster;
     private final PolicyHistory history;
@@ -198,8 +199,11 @@ public final class ManagedIndices {
         try {
             Policies.definition(failed.getPolicy())
                     .find("error_notification")
-                    .map(notice -> PolicyNotice.parse(notice)
-                            .about(index, failed, cluster.commands().state()))
+                    .map(notice -> PolicyProgress.tell(
+                            JobNotice.parse(notice),
+                            index,
+                            failed,
+                            cluster.commands().state()))
                     .ifPresent(message -> cluster.jobs().post(Policies.jobOf(failed.getPolicy()), message));
         } catch (SearchException failure) {
             LOG.warn("the error_notification has failed [{}]: {}", index.getName(), failure.getMessage());

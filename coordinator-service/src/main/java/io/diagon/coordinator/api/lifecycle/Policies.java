@@ -5,6 +5,7 @@ import io.diagon.cluster.FeatureLevels;
 import io.diagon.cluster.StoredObject;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.coordinator.core.jobs.JobKind;
+import io.diagon.coordinator.core.notifications.JobNotice;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.template.Template;
 import io.diagon.error.ErrorCode;
@@ -73,7 +74,7 @@ public final class Policies {
         if (!notices.isEmpty() || definition.find("notification").isPresent()) {
             FeatureLevels.requireReached(commands.state().featureLevel(), FeatureLevels.VERSION_1_1, "notification");
         }
-        notices.forEach(notice -> Template.of(PolicyNotice.parse(notice).template(), commands.state()));
+        notices.forEach(notice -> Template.of(JobNotice.parse(notice).template(), commands.state()));
         return change(kind, name, known -> {
             if ((known.getRevision() == 0 ? -1 : known.getSeqNo()) != seqNo) {
                 throw new SearchException(

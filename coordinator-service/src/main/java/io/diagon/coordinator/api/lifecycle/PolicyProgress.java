@@ -1,13 +1,32 @@
 package io.diagon.coordinator.api.lifecycle;
 
+import com.google.protobuf.ByteString;
+import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.core.notifications.JobNotice;
 import io.diagon.dsl.json.JsonMembers;
+import io.diagon.dsl.json.RawJson;
 import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.jobs.Delivery;
 import io.diagon.protocol.lifecycle.ManagedIndex;
+import io.diagon.script.runtime.JsonMaps;
 import tools.jackson.core.JsonGenerator;
 
-/** Writes how far an index has come in its policy, for {@code explain} and for the history. */
+/** Writes how far an index has come in its policy, for {@code explain}, the history and messages. */
 final class PolicyProgress {
     private PolicyProgress() {}
+
+    /** A message whose template sees the progress. */
+    static Delivery tell(JobNotice notice, IndexMetadata index, ManagedIndex managed, ClusterState state) {
+        return notice.about(
+                index.getUuid(),
+                managed.getActionMillis() + "/" + managed.getAction() + "/" + managed.getFailed(),
+                "Policy [" + managed.getPolicy().getName() + "] on index [" + index.getName() + "]",
+                JsonMaps.readObject(ByteString.copyFrom(RawJson.bytes(json -> {
+                    write(index, managed, json.writeStartObject());
+                    json.writeEndObject();
+                }))),
+                state);
+    }
 
     /** Writes members of the current object. */
     static void write(IndexMetadata index, ManagedIndex managed, JsonGenerator json) {

@@ -3,6 +3,7 @@ package io.diagon.coordinator.api.lifecycle;
 import io.diagon.coordinator.api.snapshot.SnapshotCommands;
 import io.diagon.coordinator.api.snapshot.SnapshotOptions;
 import io.diagon.coordinator.core.jobs.Schedule;
+import io.diagon.coordinator.core.notifications.JobNotice;
 import io.diagon.date.DateFormat;
 import io.diagon.dsl.json.Json;
 import io.diagon.protocol.lifecycle.Policy;
@@ -56,7 +57,7 @@ public record SnapshotPolicy(
             String[] events = {"creation", "deletion", "failure", "time_limit_exceeded"};
             conditions.allowOnly("conditions", events);
             return new Notice(
-                    PolicyNotice.channelId(json.required("channel")),
+                    JobNotice.channelId(json.required("channel")),
                     Stream.of(events)
                             .filter(event -> conditions.flag(event, event.equals("creation")))
                             .collect(Collectors.toSet()));

@@ -36,7 +36,7 @@ public final class SearchParameters {
     private static final Parameter<Boolean> REQUEST_CACHE = Parameter.flag("request_cache");
     private static final Parameter<Integer> PRE_FILTER_SIZE = Parameter.integer("pre_filter_shard_size");
     private static final Parameter<Integer> REDUCE_SIZE = Parameter.integer("batched_reduce_size");
-    private static final Parameter<Integer> CONCURRENT_SHARDS = Parameter.integer("max_concurrent_shard_requests");
+    static final Parameter<Integer> CONCURRENT_SHARDS = Parameter.integer("max_concurrent_shard_requests");
     private static final Parameter<Duration> CANCEL_AFTER = Parameter.time("cancel_after_time_interval");
 
     private static final Parameter<Void> ROUND_TRIPS = Parameter.withoutEffect(

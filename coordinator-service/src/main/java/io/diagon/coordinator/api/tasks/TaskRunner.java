@@ -14,6 +14,7 @@ import io.diagon.memory.RequestScope;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.springframework.stereotype.Component;
@@ -81,11 +82,28 @@ public final class TaskRunner {
             return tasks.call(action, description, status, detached);
         }
         String owner = request.access().user().principal();
+        Task started =
+                start(action, description, status, task -> store(task, owner, outcome(() -> detached.apply(task))));
+        return RestResponse.object(json -> json.writeStringProperty("task", started.id()));
+    }
+
+    /** Starts work that stores its result itself. It may take a day, and the front keeps its worker for it. */
+    public void start(String action, String description, Consumer<Task> work) {
+        RequestScope scope = RequestScope.current();
+        scope.beforeChange();
+        var _ = start(action, description, _ -> {}, task -> {
+            scope.detach(task.cancellation()::cancel);
+            scope.extendDeadline();
+            work.accept(task);
+        });
+    }
+
+    private Task start(String action, String description, Task.Status status, Consumer<Task> work) {
         CountDownLatch isAnnounced = new CountDownLatch(1);
         Task started = tasks.start(action, description, status, task -> {
             Uninterruptibles.awaitUninterruptibly(isAnnounced);
             try {
-                store(task, owner, outcome(() -> detached.apply(task)));
+                work.accept(task);
             } finally {
                 node.onEnd(task);
             }
@@ -95,7 +113,7 @@ public final class TaskRunner {
         } finally {
             isAnnounced.countDown();
         }
-        return RestResponse.object(json -> json.writeStringProperty("task", started.id()));
+        return started;
     }
 
     /** Another thread stores, because the supervisor interrupts those of a cancelled task. */

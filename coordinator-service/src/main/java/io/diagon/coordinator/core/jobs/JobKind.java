@@ -8,15 +8,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A kind of stored object that runs on a schedule. Its methods run in a worker. They change nothing themselves: the
- * runner commits their result, or drops it.
+ * A kind of stored object that runs on a schedule. Its methods run in a worker. The runner commits their result, or
+ * drops it. So a repetition of their own writes must do no harm.
  */
 public interface JobKind {
     /** The kind of the stored objects. It has no slash. */
     String kind();
 
-    /** When the job runs; empty: it is disabled. */
-    Optional<Timing> timing(Resource definition);
+    /** When the job runs; empty: it is disabled or finished. */
+    Optional<Timing> timing(Resource definition, JobState state);
 
     /** Evaluates a period. Throws {@link SearchException} if it cannot. */
     Result run(Resource definition, JobState state, Period period);
@@ -31,8 +31,9 @@ public interface JobKind {
      * @param sinceMillis the first period ends after this time
      * @param delayMillis how long a run waits after the end of its period
      * @param catchesUp whether a late run can evaluate an earlier period
+     * @param isDue whether the job has work that does not wait for its schedule
      */
-    record Timing(Schedule schedule, long sinceMillis, long delayMillis, boolean catchesUp) {}
+    record Timing(Schedule schedule, long sinceMillis, long delayMillis, boolean catchesUp, boolean isDue) {}
 
     /** The end is the scheduled time of the run. */
     record Period(long startMillis, long endMillis) {}

@@ -117,6 +117,13 @@ public final class JobRunner {
         wake.accept(job);
     }
 
+    /**
+     * Follows the deletion of a job. Otherwise the state of one that has lived only for a moment waits for the sweep.
+     */
+    public void onDeleted(String job) {
+        wake.accept(job);
+    }
+
     /** Only the front calls this. */
     public void schedule(Jobs jobs) {
         jobs.scheduleLocally("jobs of users", Duration.ZERO, state -> startDueWork(jobs, state));

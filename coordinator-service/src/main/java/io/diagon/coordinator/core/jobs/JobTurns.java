@@ -49,16 +49,16 @@ public final class JobTurns {
         this.states = states;
         this.clock = clock;
         Function<String, Counter> runs = outcome -> Counter.builder("diagon.jobs.runs")
-                .description("committed periods of monitors")
+                .description("committed runs of monitors, transforms and rollups")
                 .tag("outcome", outcome)
                 .register(meters);
         this.succeeded = runs.apply("success");
         this.failed = runs.apply("failure");
         this.late = Counter.builder("diagon.jobs.late.runs")
-                .description("periods of monitors whose run began more than a second after its time")
+                .description("runs that began more than a second after their time")
                 .register(meters);
         this.gaps = Counter.builder("diagon.jobs.gaps")
-                .description("times that a monitor has skipped periods, because they were too old")
+                .description("times that a job has skipped periods, because they were too old")
                 .register(meters);
     }
 
@@ -93,7 +93,7 @@ public final class JobTurns {
         if (kind == null || definition == null) {
             return due(Long.MAX_VALUE, states.update(turn.job, state -> ended(kind, kindAndName, state, now)));
         }
-        JobKind.Timing timing = kind.timing(definition).orElse(null);
+        JobKind.Timing timing = kind.timing(definition, before).orElse(null);
         long end = timing == null ? Long.MAX_VALUE : nextPeriod(timing, before, now);
         if (timing == null || dueMillis(timing, end) > now) {
             return due(
@@ -117,7 +117,11 @@ public final class JobTurns {
         if (after.state().getPeriodMillis() == end) {
             count(turn, timing, before, end, now);
         }
-        return due(dueMillis(timing, nextPeriod(timing, after.state(), clock.millis())), after);
+        return due(
+                kind.timing(definition, after.state())
+                        .map(next -> dueMillis(next, nextPeriod(next, after.state(), clock.millis())))
+                        .orElse(Long.MAX_VALUE),
+                after);
     }
 
     private static long dueMillis(JobKind.Timing timing, long periodEnd) {
@@ -153,6 +157,9 @@ public final class JobTurns {
     private static long nextPeriod(JobKind.Timing timing, JobState state, long now) {
         Schedule schedule = timing.schedule();
         long present = now - timing.delayMillis();
+        if (timing.isDue()) {
+            return present;
+        }
         long last = state.getPeriodMillis();
         long after = Math.max(last, timing.sinceMillis() - timing.delayMillis());
         // A clock that was set back by much must not silence the job until it has caught up.
@@ -175,7 +182,7 @@ public final class JobTurns {
             late.increment();
         }
         long last = Math.max(before.getPeriodMillis(), timing.sinceMillis());
-        if (before.getPeriodMillis() > 0 && timing.schedule().next(last) < end) {
+        if (!timing.isDue() && before.getPeriodMillis() > 0 && timing.schedule().next(last) < end) {
             gaps.increment();
             LOG.warn(
                     "job [{}] skips its periods between [{}] and [{}]",

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Outbox {
     private static final Logger LOG = LoggerFactory.getLogger(Outbox.class);
-    /** The channel of the records of alerts. */
+    /** The channel of the records of alerts and findings. */
     public static final String RECORDS = "";
 
     private static final Duration MAX_AGE = Duration.ofDays(1);
@@ -107,7 +107,10 @@ public final class Outbox {
         if (!channel.equals(RECORDS)) {
             send(waiting, done, failures);
         } else if (before.isSaved()) { // an unsaved alert may be dropped, and then nobody would end its record
-            record(waiting, done, failures);
+            waiting.stream()
+                    .collect(Collectors.groupingBy(
+                            each -> each.getIsFinding() ? SystemIndex.FINDINGS : SystemIndex.ALERTS))
+                    .forEach((index, records) -> record(index, records, done, failures));
         }
         long now = clock.millis();
         List<String> expired = failures.isEmpty()
@@ -156,7 +159,7 @@ public final class Outbox {
     }
 
     /** The versions make the order of the writes irrelevant, so any coordinator may repeat them. */
-    private void record(List<Delivery> waiting, Set<String> done, Map<String, String> failures) {
+    private void record(SystemIndex index, List<Delivery> waiting, Set<String> done, Map<String, String> failures) {
         List<WriteOperation> operations = waiting.stream()
                 .map(delivery -> WriteOperation.newBuilder()
                         .setId(delivery.getSubject())
@@ -166,9 +169,7 @@ public final class Outbox {
                         .build())
                 .toList();
         try {
-            List<WriteResult> results = operations.isEmpty()
-                    ? List.of()
-                    : documents.write(SystemIndex.ALERTS, operations, RefreshPolicy.NONE);
+            List<WriteResult> results = documents.write(index, operations, RefreshPolicy.NONE);
             for (int i = 0; i < results.size(); i++) {
                 Failure failure = results.get(i).getFailure();
                 if (!results.get(i).hasFailure() || failure.getCode() == ErrorCode.VERSION_CONFLICT.number()) {

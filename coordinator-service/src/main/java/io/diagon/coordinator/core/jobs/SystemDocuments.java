@@ -9,6 +9,7 @@ import io.diagon.coordinator.core.search.model.Caller;
 import io.diagon.coordinator.core.search.model.PipelineChoice;
 import io.diagon.coordinator.core.search.model.SearchHits;
 import io.diagon.coordinator.core.search.model.SearchOptions;
+import io.diagon.coordinator.core.search.model.SearchResponse;
 import io.diagon.coordinator.core.write.BulkExecutor;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.search.SearchBodyParser;
@@ -25,6 +26,7 @@ import io.diagon.protocol.write.WriteOperation;
 import io.diagon.protocol.write.WriteResult;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Function;
 
 /** Reads and writes the documents of system indices, with all permissions. All methods block. Thread-safe. */
 public final class SystemDocuments {
@@ -51,7 +53,7 @@ public final class SystemDocuments {
     }
 
     /** Reads from the primary, because a replica may lack the last write. */
-    GetResponse.Document get(SystemIndex index, String id) {
+    public GetResponse.Document get(SystemIndex index, String id) {
         if (!index.existsIn(commands.state())) {
             return GetResponse.Document.getDefaultInstance();
         }
@@ -67,21 +69,38 @@ public final class SystemDocuments {
 
     /** The hits of a search; none if the index is missing. */
     public List<FetchedDocument> search(SystemIndex index, Json body) {
-        if (!index.existsIn(commands.state())) {
-            return List.of();
-        }
+        return index.existsIn(commands.state())
+                ? search(
+                        index,
+                        body,
+                        response -> response.hits().hits().stream()
+                                .map(SearchHits.SearchHit::document)
+                                .toList())
+                : List.of();
+    }
+
+    /** The sum of a field in the matches of a query; 0 if the index is missing. */
+    public long sum(SystemIndex index, Json query, String field) {
+        Json body = Json.of(field)
+                .under("field")
+                .under("sum")
+                .under("sum")
+                .under("aggs")
+                .with("query", query)
+                .with("size", Json.of(0));
+        return index.existsIn(commands.state())
+                ? search(index, body, response ->
+                        (long) response.aggregations().getFirst().getStats().getSum())
+                : 0;
+    }
+
+    private <T> T search(SystemIndex index, Json body, Function<SearchResponse, T> read) {
         try (RequestMemory memory = breaker.open()) {
-            return searches
-                    .search(
-                            Caller.ofTask(Access.UNRESTRICTED, memory),
-                            index.indexName(),
-                            (search, context) -> SearchBodyParser.parse(body, search, context),
-                            SearchOptions.DEFAULT.withPipeline(PipelineChoice.NONE))
-                    .hits()
-                    .hits()
-                    .stream()
-                    .map(SearchHits.SearchHit::document)
-                    .toList();
+            return read.apply(searches.search(
+                    Caller.ofTask(Access.UNRESTRICTED, memory),
+                    index.indexName(),
+                    (search, context) -> SearchBodyParser.parse(body, search, context),
+                    SearchOptions.DEFAULT.withPipeline(PipelineChoice.NONE)));
         } catch (SearchPhaseException failed) {
             throw failed.ofFirstShard();
         }

@@ -17,8 +17,17 @@ public enum SystemIndex {
     ALERTS(IndexNames.ALERTS, "1s", """
         {"monitor_id": KEYWORD, "monitor_name": TEXT, "trigger_id": KEYWORD, "trigger_name": TEXT,
          "state": KEYWORD, "severity": KEYWORD, "monitor_user": {"properties": {"backend_roles": KEYWORD}},
-         "start_time": DATE, "last_notification_time": DATE, "acknowledged_time": DATE, "end_time": DATE}"""),
+         "start_time": DATE, "last_notification_time": DATE, "acknowledged_time": DATE, "end_time": DATE,
+         "found_time": DATE}"""),
+    /** A record for each document that a query of a document monitor has matched. */
+    FINDINGS(IndexNames.FINDINGS, "1s", """
+        {"id": KEYWORD, "monitor_id": KEYWORD, "monitor_name": TEXT, "index": KEYWORD, "related_doc_ids": KEYWORD,
+         "queries": {"properties": {"id": KEYWORD, "name": TEXT, "tags": TEXT}}, "reader": KEYWORD,
+         "timestamp": DATE}"""),
 
+    /** The asynchronous searches with their results. */
+    SEARCHES(IndexNames.SEARCHES, "1s", """
+        {"owner": KEYWORD, "bytes": {"type": "long"}, "expiration_time_in_millis": DATE}"""),
     /** A copy of the monitors for their {@code _search}, which brings it up to date first. */
     MONITORS(IndexNames.MONITORS, "1s", """
         {"monitor": {"properties": {"name": TEXT, "type": KEYWORD, "monitor_type": KEYWORD, "owner": TEXT,
@@ -28,7 +37,8 @@ public enum SystemIndex {
              "period": {"properties": {"interval": {"type": "long"}, "unit": KEYWORD}}}},
            "inputs": {"type": "nested", "properties": {"search": {"properties": {"indices": TEXT}}}},
            "triggers": {"type": "nested", "properties": {
-             "query_level_trigger": TRIGGER, "bucket_level_trigger": TRIGGER, "ppl_trigger": TRIGGER}}}}}""");
+             "query_level_trigger": TRIGGER, "document_level_trigger": TRIGGER,
+             "bucket_level_trigger": TRIGGER, "ppl_trigger": TRIGGER}}}}}""");
 
     private final String indexName;
     private final String refreshInterval;

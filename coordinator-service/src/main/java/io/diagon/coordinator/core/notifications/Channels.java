@@ -66,6 +66,17 @@ public final class Channels {
                 || access.sharesBackendRole(backendRoles);
     }
 
+    /** Checks a channel that a job names. It may be created later, unless backend roles decide who may use it. */
+    public void checkUse(String id, Access access) {
+        Optional<Stored> found = find(id);
+        if (!isVisible(found.map(Stored::backendRoles).orElse(List.of()), access)) {
+            throw new SearchException(ErrorCode.FORBIDDEN, "the user shares no backend role with channel [" + id + "]");
+        }
+        if (found.filter(stored -> !stored.channel().type().isReceiver()).isPresent()) {
+            throw SearchException.invalid("[destination_id] is no channel [" + id + "]");
+        }
+    }
+
     /** Reads the local cluster state. */
     public Optional<Stored> find(String id) {
         return Optional.ofNullable(commands.state().objects().value(KIND, id, Resource.class))

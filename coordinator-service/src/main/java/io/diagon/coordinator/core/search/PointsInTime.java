@@ -121,6 +121,7 @@ public final class PointsInTime {
                         .setShard(shard.id())
                         .setNodeId(node.getId())
                         .setReaderIdBytes(result.getResponse())
+                        .setStableOperations(result.getStableOperations())
                         .build(),
                 shard -> planner.refreshCopies(shard, request),
                 null,

@@ -11,6 +11,7 @@ import io.diagon.coordinator.core.search.model.Caller;
 import io.diagon.coordinator.core.search.model.PipelineChoice;
 import io.diagon.coordinator.core.search.model.ScrollPage;
 import io.diagon.coordinator.core.search.model.SearchOptions;
+import io.diagon.coordinator.core.search.model.SearchProgress;
 import io.diagon.coordinator.core.search.model.SearchRequest;
 import io.diagon.coordinator.core.search.model.SearchResponse;
 import io.diagon.coordinator.core.search.model.SearchSource;
@@ -19,6 +20,7 @@ import io.diagon.coordinator.core.tasks.SearchTasks;
 import io.diagon.coordinator.core.tasks.Task;
 import io.diagon.dsl.IndexedDocuments;
 import io.diagon.dsl.search.SearchBodyParser;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.memory.RequestMemory;
 import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -31,6 +33,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
@@ -106,12 +109,22 @@ public final class Searches {
 
     /** Starts a search, on a point in time if its body names one, and returns without waiting. */
     public PendingResult<SearchResponse> start(SearchRequest search) {
+        return start(search, null);
+    }
+
+    /** @param onProgress must not block. See {@link #partial} */
+    public PendingResult<SearchResponse> start(SearchRequest search, @Nullable Consumer<SearchProgress> onProgress) {
         String pit = search.body().getPitId();
         if (pit.isEmpty()) {
-            return observe(search, phases::start);
+            return observe(search, task -> phases.start(task, phases::plan, onProgress));
         }
         SearchContext context = contexts.decode(pit, Kind.POINT_IN_TIME);
-        return observe(search, task -> phases.start(task, each -> pointsInTime.plan(each, context)));
+        return observe(search, task -> phases.start(task, each -> pointsInTime.plan(each, context), onProgress));
+    }
+
+    /** Reduces the results that a running search has so far. No search pipeline sees this response. */
+    public SearchResponse partial(SearchProgress progress, MemoryAccount memory) {
+        return phases.partial(progress, memory);
     }
 
     /**
@@ -122,6 +135,12 @@ public final class Searches {
      */
     public PinnedReaders newReaders(boolean opensIdleShards, Duration keepAlive) {
         return new PinnedReaders(state, pointsInTime, phases, opensIdleShards, keepAlive.toMillis());
+    }
+
+    /** Opens readers on all shards of a search with {@link NewDocuments#OPTIONS}, or fails. The caller closes them. */
+    public NewDocuments newDocuments(SearchRequest search) {
+        return new NewDocuments(
+                this, phases, newReaders(false, Duration.ofMillis(pointsInTime.defaultKeepAliveMillis())), search);
     }
 
     /** Holds the point in time of the search, or opens one, until its request is answered. */

@@ -8,6 +8,7 @@ import io.diagon.datanode.api.search.QueryPhase;
 import io.diagon.datanode.base.admission.WorkerPool;
 import io.diagon.datanode.storage.shard.IndexShard;
 import io.diagon.datanode.storage.shard.ShardRegistry;
+import io.diagon.engine.EngineView;
 import io.diagon.error.GrpcFailures;
 import io.diagon.error.SearchException;
 import io.diagon.memory.Ledger;
@@ -97,6 +98,9 @@ public final class ShardSearchGrpcService extends ShardSearchServiceGrpc.ShardSe
                 ShardResult.Builder result = response.addResultsBuilder().setOrdinal(target.getOrdinal());
                 try {
                     IndexShard shard = shards.get(target.getShard());
+                    if (request.getEndsWithRequest()) { // first, because the reader must not be older
+                        result.setStableOperations(stableCheckpoint(shard) + 1);
+                    }
                     result.setResponse(ByteString.copyFromUtf8(readers.open(shard, target.getOrdinal(), request)));
                 } catch (SearchException e) {
                     result.setFailure(GrpcFailures.toFailure(e));
@@ -104,6 +108,18 @@ public final class ShardSearchGrpcService extends ShardSearchServiceGrpc.ShardSe
             }
             return response.build();
         });
+    }
+
+    /** Only the view of a primary may be ahead of the global checkpoint. */
+    private static long stableCheckpoint(IndexShard shard) {
+        shard.replicaView().requireSearchable();
+        try (EngineView view = shard.engine().acquireView()) {
+            return shard.assignment().primary()
+                    ? Math.min(
+                            view.checkpoint(),
+                            shard.replicationState().globalCheckpoint().get())
+                    : view.checkpoint();
+        }
     }
 
     @Override

@@ -156,6 +156,7 @@ public record ShardSettings(
                 .setIgnoreMalformed(IndexSettings.IGNORE_MALFORMED.in(settings))
                 .setUnmappedPercolatorFieldsAsText(IndexSettings.UNMAPPED_PERCOLATOR_FIELDS_AS_TEXT.in(settings))
                 .setRefusesUnmappedFields(!IndexSettings.ALLOWS_UNMAPPED_FIELDS.in(settings))
+                .setIsRollup(IndexSettings.IS_ROLLUP.in(settings))
                 .addAllAliases(index.getAliasesMap().keySet());
         if (settings.containsKey(IndexSettings.DEFAULT_FIELDS.name())) {
             schema.addAllDefaultFields(IndexSettings.DEFAULT_FIELDS.in(settings));

@@ -4,10 +4,12 @@ import static io.diagon.testing.promises.TableIndex.assertHits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
 import io.diagon.testing.promises.TableIndex.Document;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -126,6 +128,75 @@ public enum Promise {
             assertThat(twoSearches.path("datarows")).hasToString("[[%d]]", index.model.size());
         }
     },
+    ASYNCHRONOUS_SEARCH {
+        @Override
+        void check(TableIndex index) {
+            JsonNode response = index.send(
+                    "POST",
+                    "/_plugins/_asynchronous_search?wait_for_completion_timeout=1m&size=1000&sort=n&index="
+                            + index.name,
+                    "");
+            assertHits(response.path("response"), index.sources(_ -> true));
+        }
+    },
+
+    /** It stands for all jobs that read new documents. The first run is before the state, and the second one in it. */
+    TRANSFORM {
+        @Override
+        Runnable begin(TableIndex index) {
+            String source = index.name;
+            String target = create(index);
+            return () -> {
+                if (source.equals(index.name)) {
+                    index.send("POST", PATH + target + "/_start", "");
+                    assertGroups(index, target);
+                }
+                delete(index, target);
+            };
+        }
+
+        @Override
+        void check(TableIndex index) {
+            String target = create(index);
+            assertGroups(index, target);
+            delete(index, target);
+        }
+
+        private void delete(TableIndex index, String target) {
+            index.send("DELETE", PATH + target, "");
+            index.send("DELETE", "/" + target, "");
+        }
+
+        private static final String PATH = "/_plugins/_transform/";
+
+        private String create(TableIndex index) {
+            String target = "groups-" + UUID.randomUUID();
+            index.send("PUT", PATH + target, """
+                {"transform": {"schedule": {"interval": {"period": 1, "unit": "Seconds"}}, "page_size": 50,
+                  "source_index": "%s", "target_index": "%s", "groups": [{"terms":
+                    {"source_field": "n"}}]}}""".formatted(index.name, target));
+            awaitEnd(index, target);
+            return target;
+        }
+
+        private void awaitEnd(TableIndex index, String target) {
+            Poll.until("the transform has finished", () -> {
+                assertThat(index.send("GET", PATH + target + "/_explain", "").toString())
+                        .contains("finished");
+                return true;
+            });
+        }
+
+        private void assertGroups(TableIndex index, String target) {
+            awaitEnd(index, target);
+            index.send("POST", "/" + target + "/_refresh", "");
+            assertThat(index.send("GET", "/" + target + "/_search?size=1000", "")
+                            .findValues("n"))
+                    .map(JsonNode::asInt)
+                    .containsExactlyInAnyOrderElementsOf(index.model.keySet());
+        }
+    },
+
     ALIAS_FILTERS {
         @Override
         Runnable begin(TableIndex index) {

@@ -19,6 +19,8 @@ final class BuiltInResources {
     static final Set<String> ADDED = Set.of(
             "roles/manage_snapshots",
             "roles/alerting_full_access",
+            "roles/asynchronous_search_full_access",
+            "roles/index_management_full_access",
             "roles/alerting_read_access",
             "roles/alerting_ack_alerts",
             "roles/notifications_full_access",
@@ -76,17 +78,27 @@ final class BuiltInResources {
                         "Manages monitors and their alerts",
                         List.of(
                                 "cluster:admin/opendistro/alerting/*",
+                                "cluster:admin/opensearch/alerting/*",
                                 "cluster:admin/opensearch/notifications/channels/get")),
                 role(
                         "alerting_read_access",
                         "Reads monitors and their alerts",
                         List.of(
                                 "cluster:admin/opendistro/alerting/*/get",
+                                "cluster:admin/opensearch/alerting/findings/get",
                                 "cluster:admin/opendistro/alerting/monitor/search")),
                 role(
                         "alerting_ack_alerts",
                         "Reads and acknowledges alerts",
                         List.of("cluster:admin/opendistro/alerting/alerts/*")),
+                role(
+                        "asynchronous_search_full_access",
+                        "Runs asynchronous searches in the indices that other roles let it read",
+                        List.of("cluster:admin/opendistro/asynchronous_search/*")),
+                role(
+                        "index_management_full_access",
+                        "Manages transforms and rollups, with the indices of its other roles",
+                        List.of("cluster:admin/opendistro/transform/*", "cluster:admin/opendistro/rollup/*")),
                 role(
                         "notifications_full_access",
                         "Manages channels",

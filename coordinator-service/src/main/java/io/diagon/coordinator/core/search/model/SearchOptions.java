@@ -83,6 +83,12 @@ public record SearchOptions(
                 cancelAfter);
     }
 
+    /** A copy that prefers other copies of the shards. */
+    public SearchOptions withPreference(String other) {
+        return new SearchOptions(
+                indices, routing, other, statistics, allowPartialResults, requestCache, fanOut, pipeline, cancelAfter);
+    }
+
     /** A copy with this value of {@code allow_partial_search_results}. */
     public SearchOptions withPartialResults(boolean allowed) {
         return new SearchOptions(

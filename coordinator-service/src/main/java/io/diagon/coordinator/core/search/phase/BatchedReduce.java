@@ -5,6 +5,7 @@ import io.diagon.coordinator.core.search.fanout.FanOutOptions;
 import io.diagon.coordinator.core.search.fanout.PlannedShard;
 import io.diagon.coordinator.core.search.fanout.PlannedShard.NodeGroup;
 import io.diagon.coordinator.core.search.model.SearchPlan;
+import io.diagon.coordinator.core.search.model.SearchProgress;
 import io.diagon.coordinator.core.search.model.ShardQueryResult;
 import io.diagon.dsl.reduce.PartialReduce;
 import io.diagon.memory.MemoryAccount;
@@ -13,6 +14,8 @@ import java.util.BitSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Merges the aggregations of shards while others still search, so that at most {@code batched_reduce_size} results
@@ -32,11 +35,26 @@ final class BatchedReduce {
 
     private int phases = 1;
 
-    BatchedReduce(SearchPlan plan) {
+    private final SearchPlan plan;
+    private final @Nullable Consumer<SearchProgress> onProgress;
+    private int answeredShards;
+    private long totalHits;
+
+    /** @param onProgress null: nobody asks for partial results */
+    BatchedReduce(SearchPlan plan, @Nullable Consumer<SearchProgress> onProgress) {
+        this.plan = plan;
+        this.onProgress = onProgress;
         memory = plan.request().memory().inSteps();
         batchSize = plan.request().options().fanOut().batchedReduceSize();
         aggregations = plan.body().getShard().getAggregationsList();
         reduce = new PartialReduce(aggregations, plan.request().memory());
+        report();
+    }
+
+    private void report() {
+        if (onProgress != null) {
+            onProgress.accept(new SearchProgress(plan, answeredShards, totalHits, reduce.partials()));
+        }
     }
 
     /**
@@ -63,6 +81,9 @@ final class BatchedReduce {
             replaceable.put(ordinal, result.aggregations());
         } else {
             add(ordinal, result.aggregations());
+            answeredShards++;
+            totalHits += result.response().getTopHits().getTotalHits();
+            report();
         }
         return result.aggregations().isEmpty() ? result : result.withoutAggregations();
     }

@@ -56,7 +56,7 @@ final class ClusterResults {
     }
 
     QueryPhase.Results queried() {
-        BatchedReduce aggregations = new BatchedReduce(plan);
+        BatchedReduce aggregations = new BatchedReduce(plan, null);
         List<ShardQueryResult> results = new ArrayList<>();
         List<ShardFailure> failures = new ArrayList<>();
         for (PlannedShard shard : plan.shards()) {

@@ -13,6 +13,7 @@ import io.diagon.coordinator.core.search.fanout.PlannedShard.NodeGroup;
 import io.diagon.coordinator.core.search.fanout.ShardFailure;
 import io.diagon.coordinator.core.search.fanout.ShardFanOut;
 import io.diagon.coordinator.core.search.model.SearchPlan;
+import io.diagon.coordinator.core.search.model.SearchProgress;
 import io.diagon.coordinator.core.search.model.ShardQueryResult;
 import io.diagon.dsl.search.SearchBodyParser;
 import io.diagon.error.RequestShape;
@@ -27,7 +28,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /** Runs the query phase: sends the query to every shard of the plan and collects their top hits and aggregations. */
 public final class QueryPhase {
@@ -90,13 +93,20 @@ public final class QueryPhase {
 
     /** Sends the requests and returns without waiting. */
     PendingResult<Results> start(SearchPlan plan, Deadline deadline, TrackedRequest tracked) {
-        return start(plan, deadline, tracked, (_, _) -> {});
+        return start(plan, deadline, tracked, (_, _) -> {}, null);
     }
 
-    /** @param onArrival gets the response of each node at once, on the thread that receives it */
+    /**
+     * @param onArrival gets the response of each node at once, on the thread that receives it
+     * @param onProgress is called for each shard; null: nobody asks
+     */
     PendingResult<Results> start(
-            SearchPlan plan, Deadline deadline, TrackedRequest tracked, BiConsumer<NodeGroup, NodeResponse> onArrival) {
-        return send(plan, deadline, tracked, onArrival, false);
+            SearchPlan plan,
+            Deadline deadline,
+            TrackedRequest tracked,
+            BiConsumer<NodeGroup, NodeResponse> onArrival,
+            @Nullable Consumer<SearchProgress> onProgress) {
+        return send(plan, deadline, tracked, onArrival, new BatchedReduce(plan, onProgress), false);
     }
 
     /**
@@ -104,7 +114,7 @@ public final class QueryPhase {
      * unless the user is restricted: hidden values must not affect a response.
      */
     PendingResult<Results> probe(SearchPlan plan, Deadline deadline, TrackedRequest tracked) {
-        return send(plan, deadline, tracked, (_, _) -> {}, true);
+        return send(plan, deadline, tracked, (_, _) -> {}, new BatchedReduce(plan, null), true);
     }
 
     private PendingResult<Results> send(
@@ -112,11 +122,12 @@ public final class QueryPhase {
             Deadline deadline,
             TrackedRequest tracked,
             BiConsumer<NodeGroup, NodeResponse> onArrival,
+            BatchedReduce aggregations,
             boolean isProbe) {
         List<ByteString> requests = plan.encodedRequests();
         long shape =
                 requests.isEmpty() ? 0 : RequestShape.hash(ShardSearchRequest.getDescriptor(), requests.getFirst());
-        BatchedReduce aggregations = new BatchedReduce(plan);
+
         MemoryAccount memory = plan.request().memory().inSteps();
         // Merged aggregations must not stay in memory with the hits.
         boolean keepsBytes = plan.shards().size() == 1

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.core.search.phase;
 
+import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.cluster.PendingResult;
 import io.diagon.coordinator.core.cluster.TimedPhase;
 import io.diagon.coordinator.core.search.fanout.SearchMetrics;
@@ -21,6 +22,7 @@ import io.diagon.script.Scripts;
 import io.diagon.tracing.Trace;
 import java.util.List;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** Merges the hits and the aggregations of the shards. */
 final class ReducePhase {
@@ -55,8 +57,11 @@ final class ReducePhase {
             throw timeExceeded(results.shardResults());
         }
         SearchHits hits = TopHitsReducer.reduce(run.plan(), HybridReducer.reduce(body, results.shardResults()));
-        List<PartialAggregation> aggregations =
-                reduceAggregations(body, results, hasScripts, run.request().memory());
+        List<PartialAggregation> aggregations = reduceAggregations(
+                body,
+                () -> results.aggregations().finish().partials(),
+                hasScripts,
+                run.request().memory());
         TimedPhase query = run.request().options().statistics() ? TimedPhase.DFS_QUERY : TimedPhase.QUERY;
         run.cost().add(query, start - queried.startNanos());
         Trace.current().child("reduce", start).end();
@@ -74,17 +79,15 @@ final class ReducePhase {
                 "query", late.size() == results.size() ? "all shards failed" : "Partial shards failure", late);
     }
 
-    private List<PartialAggregation> reduceAggregations(
-            SearchBody body, QueryPhase.Results results, boolean hasScripts, MemoryAccount memory) {
+    List<PartialAggregation> reduceAggregations(
+            SearchBody body, Supplier<List<List<ByteString>>> partials, boolean hasScripts, MemoryAccount memory) {
         if (body.getAggregationsCount() == 0 && body.getShard().getAggregationsCount() == 0) {
             return List.of();
         }
         Function<Scripts, List<PartialAggregation>> reduce = scripts -> {
             AggregationReducer reducer = new AggregationReducer(planner.maxBuckets(), memory, scripts);
-            List<PartialAggregation> merged = reducer.reduce(
-                    body.getShard().getAggregationsList(),
-                    results.aggregations().finish().partials(),
-                    metrics::merged);
+            List<PartialAggregation> merged =
+                    reducer.reduce(body.getShard().getAggregationsList(), partials.get(), metrics::merged);
             return new PipelineReducer(reducer).reduce(body.getAggregationsList(), merged);
         };
         return hasScripts ? scriptThreads.call(reduce) : reduce.apply(scriptThreads.scripts());

@@ -15,23 +15,30 @@ import io.diagon.coordinator.core.search.fanout.SearchMetrics;
 import io.diagon.coordinator.core.search.fanout.SearchMetrics.Phase;
 import io.diagon.coordinator.core.search.fanout.ShardFailure;
 import io.diagon.coordinator.core.search.model.PipelineTrace;
+import io.diagon.coordinator.core.search.model.SearchHits;
 import io.diagon.coordinator.core.search.model.SearchHits.SearchHit;
 import io.diagon.coordinator.core.search.model.SearchPlan;
+import io.diagon.coordinator.core.search.model.SearchProgress;
 import io.diagon.coordinator.core.search.model.SearchRequest;
 import io.diagon.coordinator.core.search.model.SearchResponse;
 import io.diagon.coordinator.core.search.model.SearchSteps;
 import io.diagon.coordinator.core.search.model.ShardProfile;
+import io.diagon.coordinator.core.search.model.Suggested;
 import io.diagon.error.ErrorCode;
+import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.remote.RemoteResponse;
+import io.diagon.protocol.search.SearchBody;
 import io.diagon.protocol.search.TermStatistics;
 import io.diagon.script.ScriptThreads;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a search through its phases. A phase that has nothing to do passes its input on, and a phase that blocks says
@@ -89,17 +96,24 @@ public final class SearchPhases {
         defaultTimeout = next;
     }
 
-    /** Starts a search on the current copies of the shards and returns without waiting. */
-    public PendingResult<SearchResponse> start(SearchRequest request) {
-        return start(request, this::plan);
+    /**
+     * Starts a search and returns without waiting.
+     *
+     * @param planning selects the shards and their copies, also for the searches within this one
+     */
+    public PendingResult<SearchResponse> start(SearchRequest request, Function<SearchRequest, SearchPlan> planning) {
+        return start(request, planning, null);
     }
 
-    /** @param planning selects the shards and their copies, also for the searches within this one */
-    public PendingResult<SearchResponse> start(SearchRequest request, Function<SearchRequest, SearchPlan> planning) {
+    /** @param onProgress must not block; null: nobody asks for partial results */
+    public PendingResult<SearchResponse> start(
+            SearchRequest request,
+            Function<SearchRequest, SearchPlan> planning,
+            @Nullable Consumer<SearchProgress> onProgress) {
         return start(
                 firstAttempt(planning.apply(request)),
                 planning,
-                new Scope(UnaryOperator.identity(), reducePhase::start),
+                new Scope(UnaryOperator.identity(), reducePhase::start, onProgress),
                 UnaryOperator.identity());
     }
 
@@ -109,8 +123,38 @@ public final class SearchPhases {
         return start(
                 firstAttempt(planning.apply(request)),
                 planning,
-                new Scope(reduce::withName, reduce::start),
+                new Scope(reduce::withName, reduce::start, null),
                 UnaryOperator.identity());
+    }
+
+    /**
+     * A response without hits for the shards that have answered. It has no aggregations before the first one. Blocks.
+     */
+    public SearchResponse partial(SearchProgress progress, MemoryAccount memory) {
+        SearchPlan plan = progress.plan();
+        SearchBody.Builder body = plan.body().toBuilder().clearShard();
+        if (progress.aggregations().isEmpty()) {
+            body.clearAggregations();
+        }
+        body.getShardBuilder().setTrackTotalHitsUpTo(plan.body().getShard().getTrackTotalHitsUpTo());
+        SearchHits hits = new SearchHits(List.of(), progress.totalHits(), true, Float.NaN);
+        return new SearchResponse(
+                        plan,
+                        hits,
+                        progress.aggregations().isEmpty()
+                                ? List.of()
+                                : reducePhase.reduceAggregations(plan.body(), progress::aggregations, true, memory),
+                        new Suggested(List.of(), List.of()),
+                        List.of(),
+                        List.of(),
+                        plan.skipped() + progress.shards(),
+                        false,
+                        false,
+                        1,
+                        Duration.ofNanos(System.nanoTime() - plan.request().nanoTime())
+                                .toMillis(),
+                        PipelineTrace.EMPTY)
+                .with(body.build(), hits);
     }
 
     /** Reduces the parts of all clusters to one response. Blocks. */
@@ -125,7 +169,12 @@ public final class SearchPhases {
     /** The steps in which a whole search differs from the part of one cluster. */
     private record Scope(
             UnaryOperator<SearchRun> beforeQuery,
-            Function<SearchRun.Queried, PendingResult<SearchRun.Reduced>> reduce) {}
+            Function<SearchRun.Queried, PendingResult<SearchRun.Reduced>> reduce,
+            @Nullable Consumer<SearchProgress> onProgress) {
+        Scope ofGroups() {
+            return new Scope(beforeQuery, reduce, null);
+        }
+    }
 
     private PendingResult<SearchResponse> start(
             SearchRun run,
@@ -139,14 +188,15 @@ public final class SearchPhases {
                 .start(
                         run,
                         matching -> collectStatistics(matching)
-                                .thenStart(scored -> query(scope.beforeQuery.apply(scored), readers)))
+                                .thenStart(scored -> query(scope.beforeQuery.apply(scored), readers, scope)))
                 .thenStart(queried -> phraseCollation.start(queried, state))
                 .thenStart(scope.reduce)
                 .thenStart(
                         reduced -> fetch(reduced, selection.apply(reduced.hits().hits())))
                 .thenStart(WatchedReads::report)
                 .thenStart(response -> GroupSearches.start(
-                        response, (group, best) -> start(firstAttempt(planning.apply(group)), planning, scope, best)))
+                        response,
+                        (group, best) -> start(firstAttempt(planning.apply(group)), planning, scope.ofGroups(), best)))
                 .thenStart(response -> {
                     readers.close();
                     return runResponseProcessors(response);
@@ -205,11 +255,16 @@ public final class SearchPhases {
         return statistics;
     }
 
-    private PendingResult<SearchRun.Queried> query(SearchRun run, ReaderRenewal.HeldReaders readers) {
+    private PendingResult<SearchRun.Queried> query(SearchRun run, ReaderRenewal.HeldReaders readers, Scope scope) {
         long start = System.nanoTime();
         boolean fetches = run.plan().body().getShard().getSize() > 0;
         return queryPhase
-                .start(run.plan(), run.deadline(), run.tracked(), fetches ? readers::add : (_, _) -> {})
+                .start(
+                        run.plan(),
+                        run.deadline(),
+                        run.tracked(),
+                        fetches ? readers::add : (_, _) -> {},
+                        scope.onProgress)
                 .then(results -> new SearchRun.Queried(run, results, start));
     }
 

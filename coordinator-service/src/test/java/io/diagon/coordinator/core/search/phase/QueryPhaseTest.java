@@ -308,7 +308,7 @@ class QueryPhaseTest {
     @Test
     void onlyTheFirstCallOfAShardMayBeCombined() {
         SearchPlan plan = planner.plan(request(""), current);
-        BatchedReduce reduce = new BatchedReduce(plan);
+        BatchedReduce reduce = new BatchedReduce(plan, null);
         assertThat(reduce.onCall(new NodeGroup(node("a").node, 0, plan.shards())))
                 .isTrue();
         assertThat(reduce.onCall(new NodeGroup(node("b").node, 0, plan.shards())))
@@ -359,14 +359,14 @@ class QueryPhaseTest {
     void aNodeGetsItsNextShardOnlyWhenItHasAnswered() {
         node("a").behaviour = Behaviour.HANG;
         SearchRequest hanging = onPrimaries(1, null);
-        var _ = service(() -> current).start(hanging);
+        var _ = start(service(() -> current), hanging);
         assertThat(node("a").queries).map(query -> query.getTargetsCount()).containsExactly(1);
         hanging.cancellation().cancel();
 
         node("a").behaviour = Behaviour.ANSWER;
         node("a").queries.clear();
         SearchResponse response =
-                service(() -> current).start(onPrimaries(1, null)).finish();
+                start(service(() -> current), onPrimaries(1, null)).finish();
 
         assertThat(node("a").queries).map(query -> query.getTargetsCount()).containsExactly(1, 1);
         assertThat(response.hits().hits()).hasSize(2);
@@ -447,7 +447,7 @@ class QueryPhaseTest {
             return now;
         });
         node("a").losesFetches = true;
-        SearchResponse response = service.start(request("_primary")).finish();
+        SearchResponse response = start(service, request("_primary")).finish();
         assertThat(response.failures()).isEmpty();
         assertThat(response.hits().hits())
                 .hasSize(2)
@@ -461,7 +461,7 @@ class QueryPhaseTest {
         SearchPhases service = service(() -> current);
         for (int attempt = 0; attempt < 3; attempt++) {
             assertThatExceptionOfType(SearchException.class)
-                    .isThrownBy(() -> service.start(request("_primary_first")).finish())
+                    .isThrownBy(() -> start(service, request("_primary_first")).finish())
                     .withMessageContaining("crashed while they processed this request")
                     .matches(refusal -> refusal.code() == ErrorCode.REQUEST_BLOCKED);
         }
@@ -477,7 +477,7 @@ class QueryPhaseTest {
             current = state("a", "b");
             nodes.values().forEach(node -> node.behaviour = Behaviour.ANSWER);
             node(victim).behaviour = Behaviour.CRASH;
-            assertThat(service.start(request("")).finish().failures()).isEmpty();
+            assertThat(start(service, request("")).finish().failures()).isEmpty();
         }
     }
 
@@ -494,7 +494,7 @@ class QueryPhaseTest {
     @Test
     void theReadersOfASearchAreRenewedUntilItEnds() {
         SearchPhases service = service(() -> current);
-        PendingResult<SearchResponse> search = service.start(request("_primary"));
+        PendingResult<SearchResponse> search = start(service, request("_primary"));
         service.renewal().renew(current);
         assertThat(node("a").fetches.getFirst().getShardsList())
                 .hasSize(2)
@@ -509,10 +509,11 @@ class QueryPhaseTest {
     @Test
     void theDefaultTimeoutDoesNotCapThatOfARequest() {
         SearchRequest search = request("_primary");
-        service(() -> current)
-                .start(search.part(search.body().toBuilder()
-                        .setTimeoutMillis(Long.MAX_VALUE)
-                        .build()))
+        start(
+                        service(() -> current),
+                        search.part(search.body().toBuilder()
+                                .setTimeoutMillis(Long.MAX_VALUE)
+                                .build()))
                 .finish();
         assertThat(node("a").queries.getFirst().getTimeoutMillis()).isGreaterThan(LONG.toMillis());
     }
@@ -522,12 +523,12 @@ class QueryPhaseTest {
         SearchPhases service = service(() -> current);
         nodes.values().forEach(node -> node.behaviour = Behaviour.HANG);
         service.setDefaultTimeout(Duration.ofMillis(200));
-        assertThat(service.start(request("")).finish().timedOut()).isTrue();
+        assertThat(start(service, request("")).finish().timedOut()).isTrue();
     }
 
     @Test
     void aShortSearchHasNoStepThatBlocks() throws InterruptedException {
-        PendingResult<SearchResponse> search = service(() -> current).start(request("_primary"));
+        PendingResult<SearchResponse> search = start(service(() -> current), request("_primary"));
         while (!search.isDone()) {
             CountDownLatch responded = new CountDownLatch(1);
             search.responses().whenReady(responded::countDown);
@@ -536,6 +537,10 @@ class QueryPhaseTest {
             search = search.advance();
         }
         assertThat(search.finish().hits().hits()).isNotEmpty();
+    }
+
+    private static PendingResult<SearchResponse> start(SearchPhases phases, SearchRequest search) {
+        return phases.start(search, phases::plan);
     }
 
     private SearchPhases service(Supplier<ClusterState> state) {

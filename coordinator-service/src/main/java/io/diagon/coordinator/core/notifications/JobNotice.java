@@ -1,48 +1,42 @@
-package io.diagon.coordinator.api.lifecycle;
+package io.diagon.coordinator.core.notifications;
 
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
-import io.diagon.coordinator.core.notifications.Channel;
-import io.diagon.coordinator.core.notifications.Channels;
 import io.diagon.dsl.ScriptParser;
 import io.diagon.dsl.json.Json;
-import io.diagon.dsl.json.RawJson;
 import io.diagon.dsl.template.Template;
-import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.jobs.Delivery;
 import io.diagon.protocol.jobs.Notification;
-import io.diagon.protocol.lifecycle.ManagedIndex;
 import io.diagon.protocol.script.Script;
-import io.diagon.script.runtime.JsonMaps;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
- * A message of an index policy: its action {@code notification}, or its {@code error_notification}.
+ * The {@code error_notification} of an index policy, a transform or a rollup, or the action {@code notification}.
  *
  * @param channel the id of a stored channel, or a name for the destination
- * @param destination the configuration of a channel that the policy defines itself; empty: none
+ * @param destination the configuration of a channel that the job defines itself; empty: none
  */
-record PolicyNotice(String channel, ByteString destination, Script template) {
+public record JobNotice(String channel, ByteString destination, Script template) {
     /** As in OpenSearch, the URL of a destination is checked only when a message is sent. */
-    static PolicyNotice parse(Json json) {
+    public static JobNotice parse(Json json) {
         json.allowOnly("notification", "channel", "destination", "message_template");
         Script template = ScriptParser.template(json.required("message_template"));
         if (json.find("channel").isPresent() == json.find("destination").isPresent()) {
             throw json.invalid("a notification needs either [channel] or [destination]");
         }
         return json.find("channel")
-                .map(channel -> new PolicyNotice(channelId(channel), ByteString.EMPTY, template))
-                .orElseGet(() -> new PolicyNotice(
+                .map(channel -> new JobNotice(channelId(channel), ByteString.EMPTY, template))
+                .orElseGet(() -> new JobNotice(
                         "destination", config(json.required("destination")).toBytes(), template));
     }
 
-    static String channelId(Json channel) {
+    /** Reads an object with an {@code id}. */
+    public static String channelId(Json channel) {
         channel.allowOnly("channel", "id");
         return Channels.reference(channel.required("id"), "channel.id");
     }
@@ -79,30 +73,21 @@ record PolicyNotice(String channel, ByteString destination, Script template) {
                 + "/" + parts.textOr("path", "").replaceFirst("^/", "") + (query.isEmpty() ? "" : "?" + query);
     }
 
-    /** The key follows from the attempt, so the repeat of a step has the same one. */
-    Delivery about(IndexMetadata index, ManagedIndex managed, ClusterState state) {
-        Map<String, @Nullable Object> ctx = JsonMaps.readObject(ByteString.copyFrom(RawJson.bytes(json -> {
-            PolicyProgress.write(index, managed, json.writeStartObject());
-            json.writeEndObject();
-        })));
-        Notification message = Notification.newBuilder()
-                .setTitle("Policy [" + managed.getPolicy().getName() + "] on index [" + index.getName() + "]")
-                .setText(Template.of(template, state).render(Map.of("ctx", ctx)::get))
-                .setDestination(destination)
-                .build();
-        String attempt = index.getUuid()
-                + '/'
-                + managed.getActionMillis()
-                + '/'
-                + managed.getAction()
-                + '/'
-                + managed.getFailed();
+    /**
+     * Renders the message.
+     *
+     * @param attempt a repeat has the same one, and so the same key
+     */
+    public Delivery about(String subject, String attempt, String title, Map<String, ?> ctx, ClusterState state) {
         return Delivery.newBuilder()
-                .setKey(UUID.nameUUIDFromBytes(attempt.getBytes(StandardCharsets.UTF_8))
+                .setKey(UUID.nameUUIDFromBytes((subject + '/' + attempt).getBytes(StandardCharsets.UTF_8))
                         .toString())
                 .setChannel(channel)
-                .setSubject(index.getUuid())
-                .setNotification(message)
+                .setSubject(subject)
+                .setNotification(Notification.newBuilder()
+                        .setTitle(title)
+                        .setText(Template.of(template, state).render(Map.of("ctx", ctx)::get))
+                        .setDestination(destination))
                 .build();
     }
 }
