@@ -9,6 +9,7 @@ const VIEWS = [
   {name: 'indices', title: 'Indices', needs: ['GET /_resolve/index/{index}']},
   {name: 'explore', title: 'Explore', needs: ['GET /_resolve/index/{index}', 'GET /_field_caps', 'GET /_search']},
   {name: 'queries', title: 'Queries', needs: []},
+  {name: 'alerts', title: 'Alerts', needs: ['GET /_plugins/_alerting/monitors/alerts']},
   {name: 'insights', title: 'Insights', needs: ['GET /_insights/top_queries']},
   {name: 'workloads', title: 'Workloads', needs: ['GET /_wlm/stats']},
 ];

@@ -26,7 +26,7 @@ function clause({operator, field: {name, kind}, value}) {
   return {range: {[name]: {[operator]: value, ...(kind === 'date' && {format: 'strict_date_optional_time'})}}};
 }
 
-function query(words, filters, fields) {
+export function query(words, filters, fields) {
   const searched = fields.filter(field => field.isSearchable && (field.kind === 'text' || (field.type === 'keyword' && field.source === field.name)));
   const bool = {
     must: words ? [{simple_query_string: {query: words, fields: searched.map(field => field.name), default_operator: 'and', lenient: true}}] : [],

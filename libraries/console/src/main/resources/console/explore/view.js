@@ -1,11 +1,12 @@
-import {asCurl, send, stringify} from '../parts/api.js';
+import {CreateMonitor, MONITORS} from '../alerts/monitor.js';
+import {asCurl, may, send, stringify} from '../parts/api.js';
 import {Copy, Failure, html, link, useEffect, useLoad, useRef, useResponse} from '../parts/dom.js';
 import {TARGETS, fieldsOf, fieldsRequest, targetsOf} from '../parts/fields.js';
 import {counted} from '../parts/format.js';
 import {Requests} from '../parts/requests.js';
 import {Facets, Filters, Histogram} from './filters.js';
 import {Hits} from './hits.js';
-import {facetsOf, filtersOf, histogram, searchRequest, statsRequest, surveyRequest} from './search.js';
+import {facetsOf, filtersOf, histogram, query, searchRequest, statsRequest, surveyRequest} from './search.js';
 
 const TYPING_MILLIS = 200;
 
@@ -53,6 +54,9 @@ function Results({index, fields, facets, parameters}) {
   const {value: found, error, isLoading} = useLoad(async signal => request && {chart, chartField, response: await send(request, signal)}, [stringify(request)]);
   const response = found?.response;
   const failure = response?._shards.failures?.[0];
+  // A monitor has its own window of time.
+  const monitored = chartField?.kind === 'date' && may(`POST /${MONITORS}`)
+    && {index, time: chartField.name, query: query(parameters.get('q'), filters.filter(filter => filter.field !== chartField), fields)};
   return html`
     <${Filters} filters=${filters} fields=${fields} update=${update} />
     <${Failure} error=${error ?? numbers.error ?? (failure && new Error(`${counted(response._shards.failed, 'shard')} failed: ${failure.reason.reason}`))} />
@@ -62,6 +66,7 @@ function Results({index, fields, facets, parameters}) {
         <div class="stack">
           ${found.chart && html`<${Histogram} ...${found} choices=${chartable} update=${update} />`}
           <${Hits} response=${response} fields=${fields} columns=${parameters.getAll('column')} sort=${sort} page=${page} update=${update}>
+            ${monitored && html`<${CreateMonitor} search=${monitored} />`}
             ${request && html`<${Copy} text=${() => asCurl(request)}>Copy as curl<//>`}
             <${Copy} text=${() => new URL(link('explore', [['index', index], ...[...parameters].filter(([key]) => key !== 'index')]), location.href).href}>Copy link<//>
           <//>

@@ -1,36 +1,7 @@
-// What changes an index. Each action shows its request before it sends it.
-import {indexPath, may, post, send} from '../parts/api.js';
-import {Dialog, Failure, html, useState} from '../parts/dom.js';
-import {Request} from '../parts/requests.js';
-
-/** request(inputs) and isValid(inputs) get the values of the children by their names. */
-function Action({name, title, tone = '', request, isValid = () => true, onChange, children}) {
-  const [inputs, setInputs] = useState(); // undefined: the dialog is closed
-  const [status, setStatus] = useState({});
-  function open() {
-    setInputs({});
-    setStatus({});
-  }
-  function submit(event) {
-    event.preventDefault();
-    setStatus({isSending: true});
-    send(request(inputs)).then(() => {
-      setInputs();
-      onChange();
-    }, error => setStatus({error}));
-  }
-  return html`
-    <button class=${tone} onClick=${open}>${name}</button>
-    ${inputs && html`
-      <${Dialog} title=${title} onClose=${() => setInputs()}>
-        <form onSubmit=${submit} onInput=${event => setInputs(Object.fromEntries(new FormData(event.currentTarget)))}>
-          ${children}
-          <${Request} request=${request(inputs)} />
-          <${Failure} error=${status.error} />
-          <button class="primary ${tone}" disabled=${status.isSending || !isValid(inputs)}>${name}</button>
-        </form>
-      <//>`}`;
-}
+// What changes an index.
+import {Action} from '../parts/action.js';
+import {indexPath, may, post} from '../parts/api.js';
+import {html} from '../parts/dom.js';
 
 export function CreateIndex({onChange}) {
   const request = ({index = '', shards, replicas}) =>

@@ -12,7 +12,7 @@ function resolved(color, element) {
 const isolated = ({data}, series) => data[series].flatMap((value, i, all) => (value !== null && all[i - 1] == null && all[i + 1] == null ? [i] : []));
 
 function options(uPlot, element, latest, onCursor) {
-  const {series, isBars, onBrush, max, height, steps} = latest.current;
+  const {series, isBars, onBrush, max, height, steps, colors = COLORS} = latest.current;
   const axis = {stroke: resolved('var(--muted)', element), font: `11px ${getComputedStyle(element).fontFamily}`, ticks: {show: false}};
   const wholeSteps = [1, 2, 5, 10, 20, 50, 100, 200, 500, 1000, 2000, 5000, 10000];
   return {
@@ -30,7 +30,7 @@ function options(uPlot, element, latest, onCursor) {
       {...axis, size: 54, space: 26, ...(steps && {incrs: steps}), grid: {stroke: resolved('var(--line)', element), width: 1}, values: (_, ticks) => ticks.map(latest.current.formatY)},
     ],
     series: [{}, ...series.map((_, i) => {
-      const color = resolved(COLORS[i], element);
+      const color = resolved(colors[i], element);
       const faded = alpha => color.replace('rgb(', 'rgba(').replace(')', `, ${alpha})`);
       return isBars
         ? {fill: faded(0.8), width: 0, points: {show: false}, paths: uPlot.paths.bars({size: [0.86, 80], radius: 0.06})}
@@ -52,7 +52,7 @@ function options(uPlot, element, latest, onCursor) {
  * onBrush gets the first and the last position of a selection.
  */
 export function Plot(properties) {
-  const {title, x, series, isBars, height, formatY, describeX = properties.formatX, hint} = properties;
+  const {title, x, series, isBars, height, formatY, describeX = properties.formatX, hint, colors = COLORS} = properties;
   const element = useRef(), plot = useRef(), latest = useRef();
   const [cursor, setCursor] = useState(null);
   const uPlot = useLoad(() => import('uplot'), []).value?.default;
@@ -74,7 +74,7 @@ export function Plot(properties) {
   const isPointing = cursor !== null && cursor < x.length;
   const at = isPointing ? cursor : x.length - 1;
   const value = ({label, values}, i) => html`
-    <span>${series.length > 1 && html`<i style=${{background: COLORS[i]}} />`}${label} <b>${values[at] == null ? '–' : formatY(values[at])}</b></span>`;
+    <span>${series.length > 1 && html`<i style=${{background: colors[i]}} />`}${label} <b>${values[at] == null ? '–' : formatY(values[at])}</b></span>`;
   return html`
     <figure class="plot">
       <figcaption>

@@ -2,13 +2,16 @@ package io.diagon.monitoring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.diagon.testing.ClusterContents;
 import io.diagon.testing.Corpus;
 import io.diagon.testing.LocalCluster;
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
 import io.diagon.testing.Tools;
+import io.diagon.testing.WebhookReceiver;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.time.LocalDate;
 import java.util.List;
 import java.util.Map;
@@ -70,6 +73,46 @@ class ConsoleTest {
     static void stop() {
         if (cluster != null) {
             cluster.close();
+        }
+    }
+
+    @Test
+    void aSearchBecomesAMonitorWhoseAlertIsAcknowledged() {
+        rest.put("/_cluster/settings", WebhookReceiver.ALLOW);
+        rest.put("/shop", "{\"mappings\": {\"properties\": {\"at\": {\"type\": \"date\"}}}}");
+        for (long minutes : List.of(1, 200)) {
+            long millis =
+                    System.currentTimeMillis() - Duration.ofMinutes(minutes).toMillis();
+            rest.post("/shop/_doc?refresh", "{\"text\": \"payment failed\", \"at\": " + millis + "}");
+        }
+        try (WebhookReceiver receiver = new WebhookReceiver();
+                Browser browser = new Browser(rest.base())) {
+            browser.open("/_console/#/alerts");
+            browser.click("button", "Create channel");
+            browser.await("dialog label", "Recipients");
+            browser.type("ops", Keys.TAB, "Webhook");
+            browser.await("dialog label", "URL");
+            browser.type(Keys.TAB, receiver.url("ops"), Keys.ENTER);
+            browser.await(".channels td", "Webhook");
+
+            browser.open("/_console/#/explore?index=shop&q=failed");
+            browser.click("button", "Create monitor");
+            browser.await(".trial .title", texts -> texts.toString().matches("\\[[12] alerts? in the last 24 hours]"));
+            browser.type("Payments", Keys.ENTER);
+            browser.await(".monitors td", "Payments");
+            String monitors = "/_plugins/_alerting/monitors/";
+            String id = rest.post(monitors + "_search", "").findValue("_id").asString();
+            rest.post(monitors + id + "/_execute", ""); // its first period may end in five minutes
+            assertThat(receiver.accepted("ops").getFirst()).startsWith("1 hits between");
+            browser.click(".alert-list button", "Acknowledge");
+            browser.await(".alert-list .badge", "Acknowledged");
+            browser.click(".monitors button", "Delete");
+            browser.click("dialog button.primary", "Delete");
+            browser.await(".alert-list .badge", "Deleted");
+            assertThat(browser.takeErrors()).isEmpty();
+        } finally {
+            ClusterContents.awaitEndOfJobs(rest);
+            rest.ok("DELETE", "/shop,.diagon-*?expand_wildcards=all", "");
         }
     }
 
