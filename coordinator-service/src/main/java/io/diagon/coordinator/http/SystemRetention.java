@@ -25,6 +25,8 @@ public final class SystemRetention implements Jobs.Source {
     private static final Map<SystemIndex, Rule> RULES = Map.of(
             SystemIndex.ALERTS,
             new Rule(List.of("end_time", "found_time"), AlertingSettings.HISTORY_RETENTION::in),
+            SystemIndex.COMMENTS,
+            new Rule(List.of("created_time"), AlertingSettings.HISTORY_RETENTION::in),
             SystemIndex.FINDINGS,
             new Rule(List.of("timestamp"), AlertingSettings.FINDING_RETENTION::in),
             SystemIndex.SEARCHES,

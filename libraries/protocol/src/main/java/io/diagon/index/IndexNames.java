@@ -19,8 +19,9 @@ public final class IndexNames {
     public static final String MONITORS = ".diagon-monitors";
     public static final String SEARCHES = ".diagon-searches";
     public static final String FINDINGS = ".diagon-findings";
+    public static final String COMMENTS = ".diagon-comments";
 
-    private static final Set<String> SYSTEM = Set.of(JOBS, ALERTS, MONITORS, SEARCHES, FINDINGS);
+    private static final Set<String> SYSTEM = Set.of(JOBS, ALERTS, MONITORS, SEARCHES, FINDINGS, COMMENTS);
     private static final int MAX_BYTES = 255;
     private static final String FORBIDDEN = "\\/*?\"<>| ,";
 

@@ -46,6 +46,9 @@ public final class PluginFeatures {
             new Feature("security-analytics", "", "", ".opensearch-sap-detectors-config"),
             new Feature("watches", "", "", ".watches"));
 
+    /** Diagon has these features, but no command copies their objects. */
+    private static final Set<String> NOT_COPIED = Set.of("monitors", "notifications", "rollups", "transforms");
+
     private static final Set<String> MISSING_LOGINS = Set.of("kerberos", "proxy");
 
     private PluginFeatures() {}
@@ -75,7 +78,10 @@ public final class PluginFeatures {
     }
 
     private static Finding lacks(String feature, String use) {
-        return Finding.blocks(Kind.FEATURE, feature, "Diagon lacks this feature, and the old cluster " + use);
+        String reason = NOT_COPIED.contains(feature)
+                ? "create these in Diagon by hand. The old cluster "
+                : "Diagon lacks this feature, and the old cluster ";
+        return Finding.blocks(Kind.FEATURE, feature, reason + use);
     }
 
     private static void findLogins(PluginApi plugins) {

@@ -8,6 +8,7 @@ import io.diagon.testing.WebhookReceiver;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -103,6 +104,54 @@ class MonitorsTest extends SharedClusterTest {
         assertThat(alerts("")).hasSize(1).isEqualTo(trial.path("alerts"));
         assertThat(alerts("").at("/0/start_time").asLong()).isEqualTo(START + 4 * MINUTE);
         assertThat(alerts("").at("/0/end_time").asLong()).isEqualTo(START + 7 * MINUTE);
+    }
+
+    @Test
+    void aWorkflowCombinesItsDelegatesAndItsAlertTakesComments() {
+        String errors = create(ERRORS.formatted(BY_HAND, "", ""));
+        String hosts = create("""
+            {"name": "hosts", "monitor_type": "doc_level_monitor", "enabled": false,
+              "schedule": {"cron": {"expression": "0 0 1 1 *"}},
+             "inputs": [{"doc_level_input": {"indices": ["logs"], "queries": [{"name": "db", "query": "host:db"}]}}],
+             "triggers": [{"name": "t", "severity": "1", "condition": {"script": {"source": "query[name=db]"}}}]}""");
+        String workflows = "/_plugins/_alerting/workflows/";
+        String workflow = workflows
+                + rest.post(workflows, """
+                {"name": "both", "workflow_type": "composite", "schedule": {"cron": {"expression": "0 0 1 1 *"}},
+                 "inputs": [{"composite_input": {"sequence": {"delegates": [{"order": 1, "monitor_id": "%s"},
+                   {"order": 2, "monitor_id": "%s"}]}}}],
+                 "triggers": [{"chained_alert_trigger": {"id": "t", "name": "t", "severity": "1",
+                   "condition": {"script":
+                   {"source": "monitor[id=%1$s] && monitor[id=%2$s]"}}},
+                   "actions": [{"name": "a", "destination_id": "other", "message_template":
+                     {"source": "both"}}]}]}""".formatted(errors, hosts)).path("_id").asString();
+        IntPredicate triggers = minute -> rest.post(workflow + "/_execute?period_end=" + (START + minute * MINUTE), "")
+                .at("/trigger_results/t/triggered")
+                .asBoolean();
+        log(1, 2, 3);
+        assertThat(triggers.test(1)).isFalse();
+        rest.post("/logs/_doc?refresh", "{\"host\": \"db\"}");
+        assertThat(triggers.test(2)).isTrue();
+        assertThat(triggers.test(3)).as("the document is not new any more").isFalse();
+
+        assertThat(receiver.accepted("other")).containsExactly("both");
+        assertThat(receiver.calls("ops")).isEmpty();
+        assertThat(rest.get(workflows + "alerts").path("alerts"))
+                .isEqualTo(alerts(""))
+                .hasSize(1);
+        String comments = "/_plugins/_alerting/comments/";
+        String comment = comments
+                + rest.post(comments + alerts("").at("/0/id").asString(), "{\"content\": \"the disk\"}")
+                        .path("_id")
+                        .asString();
+        rest.put(comment, "{\"content\": \"the network\"}");
+        assertThat(rest.post(comments + "_search", "{\"query\": {\"match\": {\"content\": \"network\"}}}")
+                        .findValuesAsString("content"))
+                .containsExactly("the network");
+        assertThat(rest.send("DELETE", MONITORS + "/" + errors, "").status()).isEqualTo(400);
+        rest.ok("DELETE", workflow + "?deleteDelegateMonitors=true", "");
+        assertThat(rest.post(MONITORS + "/_search", "").at("/hits/hits")).isEmpty();
+        ClusterContents.awaitEndOfJobs(rest);
     }
 
     @Test

@@ -24,7 +24,7 @@ import tools.jackson.databind.JsonNode;
 /** Every route needs a login and its permission. A route that {@code routes.txt} lacks fails this test. */
 class RouteAuthorizationTest extends SecureClusterTest {
     private static final Pattern CHOICE = Pattern.compile("<([^<>]*)>");
-    private static final Pattern VALUE = Pattern.compile("\\$(scroll|pit|task|token|monitor|search)");
+    private static final Pattern VALUE = Pattern.compile("\\$(scroll|pit|task|token|monitor|search|delegate|workflow)");
 
     /** The requests of each fixture, by its name. */
     private final Map<String, List<Request>> fixtures = new HashMap<>();
@@ -125,7 +125,8 @@ class RouteAuthorizationTest extends SecureClusterTest {
             }
             HttpResponse<String> response = send(permitted, row.request);
             // Only the loss of a cluster makes a dangling index. AccidentsTest has one.
-            if (!response.body().contains("No dangling index found")) {
+            // MonitorsTest has an alert with a comment.
+            if (!response.body().matches(".*(No dangling index found|no alert or comment has).*")) {
                 each.assertThat(response.statusCode())
                         .as("%s: %s", row, response.body())
                         .isBetween(200, 201);

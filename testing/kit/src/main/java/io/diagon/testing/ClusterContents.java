@@ -1,5 +1,6 @@
 package io.diagon.testing;
 
+import java.util.Comparator;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 
@@ -55,7 +56,9 @@ public final class ClusterContents {
         JsonNode hits = rest.send("POST", monitors + "_search", "{\"size\": 10000}")
                 .json()
                 .at("/hits/hits");
-        hits.forEach(hit -> rest.ok("DELETE", monitors + hit.path("_id").asString(), ""));
+        hits.valueStream()
+                .sorted(Comparator.comparing(hit -> !hit.path("_source").has("workflow_type")))
+                .forEach(hit -> rest.ok("DELETE", monitors + hit.path("_id").asString(), ""));
         boolean hadJobs = !hits.isEmpty();
         for (String path : List.of("/_plugins/_transform/", "/_plugins/_rollup/jobs/")) {
             for (JsonNode id : rest.send("GET", path + "?size=10000", "").json().findValues("_id")) {

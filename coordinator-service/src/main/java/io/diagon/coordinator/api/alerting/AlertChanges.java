@@ -62,7 +62,7 @@ final class AlertChanges {
             known = null;
         }
         Alert.Builder alert = own(known, match.key()).setSinceMillis(since);
-        if (trigger.condition() instanceof QueryCondition) {
+        if (trigger.condition() instanceof Trigger.OnQueries) {
             alert.setDocument(match.content());
         } else {
             alert.setContent(match.content());

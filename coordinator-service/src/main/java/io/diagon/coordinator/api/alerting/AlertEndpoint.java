@@ -26,7 +26,6 @@ import io.diagon.protocol.node.RefreshPolicy;
 import io.diagon.protocol.write.GetResponse;
 import io.diagon.protocol.write.VersionType;
 import io.diagon.protocol.write.WriteOperation;
-import io.diagon.protocol.write.WriteResult;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -51,6 +50,8 @@ final class AlertEndpoint implements RestEndpoint {
     private static final Parameter<String> SEVERITY = Parameter.text("severityLevel");
     private static final Parameter<String> STATE = Parameter.text("alertState");
     private static final Parameter<String> MONITOR = Parameter.text("monitorId");
+    private static final Parameter<List<String>> WORKFLOWS = Parameter.list("workflowIds");
+    private static final Parameter<Boolean> ASSOCIATED = Parameter.flag("getAssociatedAlerts");
     private static final Parameter<String> FINDING = Parameter.text("findingId");
     private static final Parameter<Void> REFRESH =
             Parameter.withoutEffect("refresh", "An acknowledgement is visible at once.");
@@ -82,8 +83,18 @@ final class AlertEndpoint implements RestEndpoint {
         routes.get(
                 MonitorEndpoint.PATH + "/alerts",
                 Action.GET_ALERTS,
-                this::list,
+                request -> list(request, List.of()),
                 ParameterSet.of(SORT, ORDER, MISSING, SIZE, FROM, TEXT, SEVERITY, STATE, MONITOR));
+        routes.get(
+                MonitorEndpoint.WORKFLOWS + "/alerts",
+                Action.GET_WORKFLOW_ALERTS,
+                this::listOfWorkflows,
+                ParameterSet.of(SORT, ORDER, MISSING, SIZE, FROM, TEXT, SEVERITY, STATE, WORKFLOWS, ASSOCIATED));
+        routes.post(
+                MonitorEndpoint.WORKFLOWS + "/{id}/_acknowledge/alerts",
+                Action.ACKNOWLEDGE_WORKFLOW_ALERTS,
+                request -> acknowledge(request, true),
+                REFRESH);
         routes.get(
                 "/_plugins/_alerting/findings/_search",
                 Action.GET_FINDINGS,
@@ -92,12 +103,24 @@ final class AlertEndpoint implements RestEndpoint {
         routes.post(
                 MonitorEndpoint.PATH + "/{id}/_acknowledge/alerts",
                 Action.ACKNOWLEDGE_ALERTS,
-                this::acknowledge,
+                request -> acknowledge(request, false),
                 REFRESH);
     }
 
-    private RestResponse list(RestRequest request) {
-        List<Json> filters = new ArrayList<>();
+    private RestResponse listOfWorkflows(RestRequest request) {
+        if (request.get(ASSOCIATED, false)) {
+            throw new SearchException(
+                    ErrorCode.UNSUPPORTED_OPERATION, "the delegates of a workflow have no audit alerts");
+        }
+        List<Json> ids = request.list(WORKFLOWS).stream().map(Json::of).toList();
+        Json selection = ids.isEmpty()
+                ? Json.of("workflow_id").under("field").under("exists")
+                : Json.array(ids).under("workflow_id").under("terms");
+        return list(request, List.of(selection));
+    }
+
+    private RestResponse list(RestRequest request, List<Json> selection) {
+        List<Json> filters = new ArrayList<>(selection);
         Map.of("severity", SEVERITY, "state", STATE, "monitor_id", MONITOR)
                 .forEach((field, parameter) -> request.find(parameter)
                         .filter(value -> !value.equals(ALL))
@@ -250,30 +273,24 @@ final class AlertEndpoint implements RestEndpoint {
         Alert.State state = Alert.State.valueOf(record.required("state").asText());
         if (state == Alert.State.ACTIVE) {
             long version = record.required("version").asLong() + 1;
-            WriteOperation operation = WriteOperation.newBuilder()
+            WriteOperation.Builder operation = WriteOperation.newBuilder()
                     .setId(id)
                     .setVersionType(VersionType.EXTERNAL_GTE)
                     .setVersion(version)
                     .setSource(record.with("version", Json.of(version))
                             .with("state", Json.of(Alert.State.ACKNOWLEDGED.name()))
                             .with("acknowledged_time", Json.of(clock.millis()))
-                            .toBytes())
-                    .build();
-            WriteResult result = documents
-                    .write(SystemIndex.ALERTS, List.of(operation), RefreshPolicy.NONE)
-                    .getFirst();
-            if (result.hasFailure()) {
-                throw new SearchException(result.getFailure());
-            }
+                            .toBytes());
+            documents.write(SystemIndex.ALERTS, operation, RefreshPolicy.NONE);
         }
         return state;
     }
 
     /** It writes the state of the monitor, so a run that has not seen it loses its conflict and runs again. */
-    private RestResponse acknowledge(RestRequest request) {
+    private RestResponse acknowledge(RestRequest request, boolean onlyWorkflows) {
         request.json().allowOnly("acknowledgement", "alerts");
         Set<String> ids = new LinkedHashSet<>(request.json().required("alerts").asTexts());
-        StoredMonitor stored = monitors.get(request.variable("id"), request.access());
+        StoredMonitor stored = monitors.named(request, onlyWorkflows);
         Map<String, Alert.State> found = new HashMap<>();
         var _ = states.read(stored.job());
         JobStates.Version result = states.update(stored.job(), state -> {

@@ -33,6 +33,10 @@ final class AlertRecords {
         record.put("monitor_name", monitor.getMonitorName());
         record.put(
                 "monitor_user", Map.of("name", monitor.getUserName(), "backend_roles", monitor.getBackendRolesList()));
+        if (monitor.getIsWorkflow()) {
+            record.put("workflow_id", monitorId);
+            record.put("workflow_name", monitor.getMonitorName());
+        }
         record.put(READER, alert.getReader());
         return Delivery.newBuilder()
                 .setKey(alert.getId() + ':' + alert.getVersion())

@@ -2,6 +2,7 @@ package io.diagon.coordinator.api.alerting;
 
 import io.diagon.dsl.json.Json;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /** The queries of a document monitor. A {@link DocumentScan} runs them on the new documents. */
@@ -25,14 +26,17 @@ record DocumentInput(String indices, List<Query> queries) implements MonitorInpu
                     .under("query_string");
         }
 
-        /** Whether a condition means this query with {@code query[member=value]}. */
-        boolean has(String member, String value) {
-            return switch (member) {
-                case "id" -> id.equals(value);
-                case "name" -> name.equals(value);
-                default -> tags.contains(value);
+        boolean isMeantBy(TermExpression.Term term) {
+            return switch (term.member()) {
+                case "id" -> id.equals(term.value());
+                case "name" -> name.equals(term.value());
+                default -> tags.contains(term.value());
             };
         }
+    }
+
+    static Predicate<TermExpression.Term> termsOf(List<Query> queries) {
+        return term -> queries.stream().anyMatch(query -> query.isMeantBy(term));
     }
 
     static DocumentInput parse(Json input) {

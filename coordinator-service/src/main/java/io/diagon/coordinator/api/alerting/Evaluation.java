@@ -13,7 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** The input and the conditions of a monitor in one period. One thread uses it. */
@@ -26,7 +25,7 @@ final class Evaluation {
     private final MonitorInput.Reading reading;
     private final ScriptThreads threads;
     private final Map<String, @Nullable Object> result;
-    private final Optional<Findings> findings;
+    private final List<Findings> findings;
     private int alerts;
     private long contentBytes;
 
@@ -53,19 +52,23 @@ final class Evaluation {
     }
 
     /**
-     * Reads the input.
-     *
-     * @param findings null unless the monitor is on documents
+     * @param result see {@link #results}. That of a workflow tells for each delegate whether it has triggered
+     * @param findings of a document monitor, or of such delegates
      */
-    Evaluation(Monitor monitor, MonitorInput.Reading reading, ScriptThreads threads, @Nullable Findings findings) {
+    Evaluation(
+            Monitor monitor,
+            MonitorInput.Reading reading,
+            ScriptThreads threads,
+            Map<String, @Nullable Object> result,
+            List<Findings> findings) {
         this.monitor = monitor;
         this.reading = reading;
         this.threads = threads;
-        this.findings = Optional.ofNullable(findings);
-        this.result = findings == null ? ((MonitorInput.Request) monitor.input()).read(reading) : findings.byQuery();
+        this.result = result;
+        this.findings = findings;
     }
 
-    Optional<Findings> findings() {
+    List<Findings> findings() {
         return findings;
     }
 
@@ -102,8 +105,13 @@ final class Evaluation {
                     Map<String, @Nullable Object> own = new MonitorInput.Ppl(query).read(reading);
                     yield Outcome.of(count(own) > 0, rowsOf(own));
                 }
-                case QueryCondition queries ->
-                    new Outcome(threads.call(scripts -> findings.orElseThrow().select(queries, scripts)), Map.of(), "");
+                case Trigger.OnQueries(TermExpression expression) ->
+                    new Outcome(threads.call(scripts -> findings.getFirst().select(expression, scripts)), Map.of(), "");
+                case Trigger.OnMonitors(TermExpression expression) ->
+                    Outcome.of(
+                            threads.call(scripts ->
+                                    expression.holds(term -> Objects.equals(true, result.get(term.value())), scripts)),
+                            Map.of());
                 case BucketCondition buckets -> new Outcome(select(buckets), Map.of(), "");
             };
         } catch (SearchException failure) {

@@ -84,14 +84,26 @@ final class ExecuteEndpoint implements RestEndpoint {
     @Override
     public void register(RestRoutes routes) {
         for (String path : List.of("/_execute", "/{id}/_execute")) {
-            routes.post(MonitorEndpoint.PATH + path, Action.EXECUTE_MONITOR, this::execute, DRY_RUN, PERIOD_END, FROM);
+            routes.post(
+                    MonitorEndpoint.PATH + path,
+                    Action.EXECUTE_MONITOR,
+                    request -> execute(request, false),
+                    DRY_RUN,
+                    PERIOD_END,
+                    FROM);
         }
+        routes.post(
+                MonitorEndpoint.WORKFLOWS + "/{id}/_execute",
+                Action.EXECUTE_WORKFLOW,
+                request -> execute(request, true),
+                DRY_RUN,
+                PERIOD_END);
     }
 
-    private RestResponse execute(RestRequest request) {
+    private RestResponse execute(RestRequest request, boolean onlyWorkflows) {
         StoredMonitor stored = request.hasVariable("id")
-                ? monitors.get(request.variable("id"), request.access())
-                : monitors.parse(request, "", null);
+                ? monitors.named(request, onlyWorkflows)
+                : monitors.parse(request, "", null, false);
         long end = request.has(PERIOD_END)
                 ? time(request, PERIOD_END)
                 : clock.millis() - stored.monitor().delayMillis();
@@ -160,7 +172,9 @@ final class ExecuteEndpoint implements RestEndpoint {
 
     private static Map<String, @Nullable Object> head(StoredMonitor stored, JobKind.Period period) {
         Map<String, @Nullable Object> response = new LinkedHashMap<>();
-        response.put("monitor_name", stored.monitor().name());
+        response.put(
+                stored.monitor().isWorkflow() ? "workflow_name" : "monitor_name",
+                stored.monitor().name());
         response.put("period_start", period.startMillis());
         response.put("period_end", period.endMillis());
         return response;
@@ -191,7 +205,7 @@ final class ExecuteEndpoint implements RestEndpoint {
         report.putAll(outcome.context());
         Map<String, Map<String, @Nullable Object>> actions = new LinkedHashMap<>();
         report.put("action_results", actions);
-        if (result.trigger().condition() instanceof QueryCondition) {
+        if (result.trigger().condition() instanceof Trigger.OnQueries) {
             report.put(
                     "triggeredDocs",
                     outcome.matches().stream()

@@ -59,11 +59,11 @@ record Findings(StoredMonitor stored, DocumentScan.Result scan, long millis, Sec
         return new LinkedHashMap<>(documents);
     }
 
-    List<Evaluation.Match> select(QueryCondition condition, Scripts scripts) {
+    List<Evaluation.Match> select(TermExpression condition, Scripts scripts) {
         Map<BitSet, Boolean> known = new HashMap<>();
         return scan.findings().stream()
-                .filter(each ->
-                        known.computeIfAbsent(each.queries(), numbers -> condition.holds(queriesOf(numbers), scripts)))
+                .filter(each -> known.computeIfAbsent(
+                        each.queries(), numbers -> condition.holds(DocumentInput.termsOf(queriesOf(numbers)), scripts)))
                 .map(this::match)
                 .toList();
     }

@@ -55,7 +55,7 @@ final class Messages {
             List<Changed> due =
                     alerts.stream().filter(changed -> isDue(action, changed)).toList();
             if (action.isPerAlert()
-                    && !(trigger.condition() instanceof QueryCondition && due.size() > MAX_SINGLE_DOCUMENTS)) {
+                    && !(trigger.condition() instanceof Trigger.OnQueries && due.size() > MAX_SINGLE_DOCUMENTS)) {
                 due.forEach(changed -> add(
                         action,
                         changed.alert().getId(),
@@ -153,7 +153,7 @@ final class Messages {
             own.put("newAlerts", variables.apply(Change.NEW));
             own.put("dedupedAlerts", variables.apply(Change.DEDUPED));
             own.put("completedAlerts", variables.apply(Change.COMPLETED));
-        } else if (trigger.condition() instanceof QueryCondition) {
+        } else if (trigger.condition() instanceof Trigger.OnQueries) {
             own.put("alerts", variables.apply(Change.NEW));
         }
         try {

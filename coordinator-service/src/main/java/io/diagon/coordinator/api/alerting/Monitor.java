@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The definition of a monitor. Immutable.
+ * The definition of a monitor, or of a workflow, which is a monitor on other monitors. Immutable.
  *
  * @param json as responses show it: with the defaults, and with ids for all triggers and actions
  */
@@ -50,6 +50,7 @@ record Monitor(
             "user",
             "owner",
             "createdBy",
+            "audit_delegate_monitor_alerts",
             "description",
             "ui_metadata",
             "data_sources",
@@ -59,19 +60,34 @@ record Monitor(
     /** Checks the structure. It compiles no script, and runs no query. */
     static Monitor parse(Json json) {
         json.without(DESCRIPTIVE)
-                .allowOnly("monitor", "name", "monitor_type", "enabled", "schedule", "delay", "inputs", "triggers");
-        Json type = json.find("monitor_type").orElse(Json.of("query_level_monitor"));
+                .allowOnly(
+                        "monitor",
+                        "name",
+                        "monitor_type",
+                        "workflow_type",
+                        "enabled",
+                        "schedule",
+                        "delay",
+                        "inputs",
+                        "triggers");
+        boolean isWorkflow = json.find("workflow_type").isPresent();
+        String typeMember = isWorkflow ? "workflow_type" : "monitor_type";
+        Json type = json.find(typeMember).orElse(Json.of("query_level_monitor"));
         Trigger.Kind kind =
                 switch (type.asText()) {
                     case "query_level_monitor", "cluster_metrics_monitor" -> Trigger.Kind.QUERY_LEVEL_TRIGGER;
                     case "bucket_level_monitor" -> Trigger.Kind.BUCKET_LEVEL_TRIGGER;
                     case "doc_level_monitor" -> Trigger.Kind.DOCUMENT_LEVEL_TRIGGER;
+                    case "composite" -> Trigger.Kind.CHAINED_ALERT_TRIGGER;
                     case "ppl_monitor" -> Trigger.Kind.PPL_TRIGGER;
                     default ->
                         throw type.error(
                                 ErrorCode.UNSUPPORTED_OPERATION,
                                 "[monitor_type] is not supported [" + type.asText() + "]");
                 };
+        if (isWorkflow != (kind == Trigger.Kind.CHAINED_ALERT_TRIGGER)) {
+            throw type.invalid("only a workflow has the type [composite], and it has no other");
+        }
         List<Json> inputs = json.required("inputs").asList();
         List<Json> given = json.find("triggers").map(Json::asList).orElse(List.of());
         if (inputs.size() != 1 || given.size() > MAX_TRIGGERS) {
@@ -99,8 +115,8 @@ record Monitor(
                 millis(json, "delay"),
                 input,
                 triggers,
-                json.with("type", Json.of("monitor"))
-                        .with("monitor_type", type)
+                json.with("type", Json.of(isWorkflow ? "workflow" : "monitor"))
+                        .with(typeMember, type)
                         .with("enabled", Json.of(isEnabled))
                         .with(
                                 "triggers",
@@ -109,6 +125,10 @@ record Monitor(
                                         .toList())));
         var _ = at("schedule", () -> monitor.schedule(""));
         return monitor;
+    }
+
+    boolean isWorkflow() {
+        return input instanceof MonitorInput.Delegates;
     }
 
     /** A hash of the id spreads the monitors over their interval. */

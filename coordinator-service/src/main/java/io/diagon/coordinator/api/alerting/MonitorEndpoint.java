@@ -10,17 +10,21 @@ import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.Revisions;
 import io.diagon.dsl.json.Json;
+import io.diagon.error.SearchException;
 import java.util.List;
 import java.util.UUID;
 import org.springframework.stereotype.Component;
 
 /**
- * {@code _plugins/_alerting/monitors}: creates, reads, changes and deletes monitors. Responses have the members of a
- * document, because OpenSearch stores monitors in an index.
+ * {@code _plugins/_alerting/monitors} and {@code workflows}: creates, reads, changes and deletes them. Responses have
+ * the members of a document, because OpenSearch stores monitors in an index.
  */
 @Component
 final class MonitorEndpoint implements RestEndpoint, ResourceType.Owner {
     static final String PATH = "/_plugins/_alerting/monitors";
+    static final String WORKFLOWS = "/_plugins/_alerting/workflows";
+
+    private static final Parameter<Boolean> DELETE_DELEGATES = Parameter.flag("deleteDelegateMonitors");
 
     private static final Parameter<Void> REFRESH =
             Parameter.withoutEffect("refresh", "A change of a monitor is visible at once.");
@@ -40,40 +44,73 @@ final class MonitorEndpoint implements RestEndpoint, ResourceType.Owner {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.post(PATH, Action.PUT_MONITOR, this::create, REFRESH);
-        routes.put(PATH + "/{id}", Action.PUT_MONITOR, this::update, Revisions.PARAMETERS, REFRESH);
-        routes.get(PATH + "/{id}", Action.GET_MONITOR, request -> show(200, named(request)));
-        routes.delete(PATH + "/{id}", Action.DELETE_MONITOR, this::delete, REFRESH);
+        routes.post(PATH, Action.PUT_MONITOR, request -> create(request, false), REFRESH);
+        routes.put(
+                PATH + "/{id}", Action.PUT_MONITOR, request -> update(request, false), Revisions.PARAMETERS, REFRESH);
+        routes.get(PATH + "/{id}", Action.GET_MONITOR, request -> show(200, monitors.named(request, false)));
+        routes.delete(
+                PATH + "/{id}", Action.DELETE_MONITOR, request -> delete(monitors.named(request, false)), REFRESH);
+        routes.post(WORKFLOWS, Action.PUT_WORKFLOW, request -> create(request, true), REFRESH);
+        routes.put(
+                WORKFLOWS + "/{id}",
+                Action.PUT_WORKFLOW,
+                request -> update(request, true),
+                Revisions.PARAMETERS,
+                REFRESH);
+        routes.get(WORKFLOWS + "/{id}", Action.GET_WORKFLOW, request -> show(200, monitors.named(request, true)));
+        routes.delete(WORKFLOWS + "/{id}", Action.DELETE_WORKFLOW, this::deleteWorkflow, DELETE_DELEGATES, REFRESH);
     }
 
-    private StoredMonitor named(RestRequest request) {
-        return monitors.get(request.variable("id"), request.access());
-    }
-
-    private RestResponse create(RestRequest request) {
+    private RestResponse create(RestRequest request, boolean isWorkflow) {
         StoredMonitor stored =
-                monitors.put(monitors.parse(request, UUID.randomUUID().toString(), null), request);
-        return RestResponse.located(show(201, stored), PATH + "/" + stored.id());
+                monitors.put(monitors.parse(request, UUID.randomUUID().toString(), null, isWorkflow), request);
+        return RestResponse.located(show(201, stored), (isWorkflow ? WORKFLOWS : PATH) + "/" + stored.id());
     }
 
-    private RestResponse update(RestRequest request) {
-        StoredMonitor old = named(request);
+    private RestResponse update(RestRequest request, boolean isWorkflow) {
+        StoredMonitor old = monitors.named(request, isWorkflow);
         Revisions.check(request, old.id(), old.revision(), false);
-        return show(200, monitors.put(monitors.parse(request, old.id(), old), request));
+        return show(200, monitors.put(monitors.parse(request, old.id(), old, isWorkflow), request));
     }
 
-    private RestResponse delete(RestRequest request) {
-        StoredMonitor old = named(request);
-        monitors.delete(old);
-        runner.onDeleted(old.job());
+    private RestResponse delete(StoredMonitor old) {
+        if (!monitors.workflowsOf(old.id()).isEmpty()) {
+            throw SearchException.invalid(
+                    "the monitor is a delegate of the workflows " + monitors.workflowsOf(old.id()));
+        }
+        remove(old);
         return RestResponse.json(
                 Revisions.of(old.id(), old.revision() + 1).with("result", Json.of("deleted"))::writeTo);
+    }
+
+    /** A delegate of another workflow stays. */
+    private RestResponse deleteWorkflow(RestRequest request) {
+        StoredMonitor old = monitors.named(request, true);
+        List<StoredMonitor> delegates = List.of();
+        if (request.get(DELETE_DELEGATES, false)) {
+            request.access().require(Action.DELETE_MONITOR);
+            delegates = ((MonitorInput.Delegates) old.monitor().input())
+                    .ids().stream()
+                            .filter(id -> monitors.workflowsOf(id).size() == 1)
+                            .map(id -> monitors.get(id, request.access()))
+                            .toList();
+        }
+        RestResponse response = delete(old);
+        delegates.forEach(this::remove);
+        return response;
+    }
+
+    private void remove(StoredMonitor stored) {
+        monitors.delete(stored);
+        runner.onDeleted(stored.job());
     }
 
     private static RestResponse show(int status, StoredMonitor stored) {
         return RestResponse.json(
                 status,
                 Revisions.of(stored.id(), stored.revision())
-                        .with("monitor", stored.monitor().json())::writeTo);
+                        .with(
+                                stored.monitor().json().required("type").asText(),
+                                stored.monitor().json())::writeTo);
     }
 }

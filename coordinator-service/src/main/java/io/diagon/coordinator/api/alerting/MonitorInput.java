@@ -15,6 +15,7 @@ import io.diagon.script.runtime.JsonMaps;
 import io.diagon.settings.ValueType;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,7 +24,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /** The data that a monitor reads in each period. */
-sealed interface MonitorInput permits MonitorInput.Request, DocumentInput {
+sealed interface MonitorInput permits MonitorInput.Request, MonitorInput.Delegates, DocumentInput {
     sealed interface Request extends MonitorInput {
         /** Returns {@code ctx.results[0]}. Fails unless the response is complete. */
         Map<String, @Nullable Object> read(Reading reading);
@@ -50,10 +51,41 @@ sealed interface MonitorInput permits MonitorInput.Request, DocumentInput {
                         .parse(input.required("ppl_input").textOr("query_language", "ppl"), "query_language");
                 yield new Ppl(input.required("ppl_input").required("query").asText());
             }
+            case CHAINED_ALERT_TRIGGER -> Delegates.parse(input);
             case DOCUMENT_LEVEL_TRIGGER -> DocumentInput.parse(input);
             case BUCKET_LEVEL_TRIGGER -> Search.parse(input);
             case QUERY_LEVEL_TRIGGER -> input.find("uri").isPresent() ? Metrics.parse(input) : Search.parse(input);
         };
+    }
+
+    /** The ids of the monitors of a workflow, in their order. */
+    record Delegates(List<String> ids) implements MonitorInput {
+        /** As in OpenSearch. */
+        private static final int MAX_DELEGATES = 25;
+
+        static Delegates parse(Json input) {
+            input.allowOnly("input", "composite_input");
+            Json sequence = input.required("composite_input").required("sequence");
+            sequence.allowOnly("sequence", "delegates");
+            List<Json> delegates =
+                    new ArrayList<>(sequence.required("delegates").asList());
+            for (Json each : delegates) {
+                each.allowOnly("delegate", "order", "monitor_id", "chained_monitor_findings");
+                if (each.find("chained_monitor_findings").isPresent()) {
+                    throw each.error(ErrorCode.UNSUPPORTED_OPERATION, "[chained_monitor_findings] is not supported");
+                }
+            }
+            delegates.sort(
+                    Comparator.comparingInt(each -> each.required("order").asInt()));
+            List<String> ids = delegates.stream()
+                    .map(each -> each.required("monitor_id").asText())
+                    .toList();
+            if (ids.isEmpty() || ids.size() > MAX_DELEGATES) {
+                throw sequence.invalid("a workflow has between [1] and [" + MAX_DELEGATES + "] of [delegates]");
+            }
+            Monitor.requireUnique("delegates", ids.stream(), sequence);
+            return new Delegates(ids);
+        }
     }
 
     /** {@code now} is the end of the period, so a late run finds what a punctual one would have found. */

@@ -21,10 +21,15 @@ import io.diagon.protocol.cluster.Resource;
 import io.diagon.protocol.jobs.Delivery;
 import io.diagon.protocol.jobs.JobState;
 import io.diagon.protocol.jobs.MonitorProgress;
+import io.diagon.protocol.jobs.ScanProgress;
 import io.diagon.script.ScriptThreads;
 import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.springframework.stereotype.Component;
 
 /** Runs monitors on their schedules, with the present permissions of their last editors. Thread-safe. */
@@ -33,6 +38,7 @@ final class MonitorJobs implements JobKind {
     private static final int MAX_WAITING_BYTES = 4 << 20;
 
     private final ClusterStateWatcher watcher;
+    private final Monitors monitors;
     private final Searches searches;
     private final Channels channels;
     private final Secrets secrets;
@@ -44,6 +50,7 @@ final class MonitorJobs implements JobKind {
 
     MonitorJobs(
             ClusterStateWatcher watcher,
+            Monitors monitors,
             Searches searches,
             Channels channels,
             Secrets secrets,
@@ -53,6 +60,7 @@ final class MonitorJobs implements JobKind {
             ScriptThreads threads,
             InstantSource clock) {
         this.watcher = watcher;
+        this.monitors = monitors;
         this.searches = searches;
         this.channels = channels;
         this.secrets = secrets;
@@ -78,8 +86,8 @@ final class MonitorJobs implements JobKind {
                         stored.sinceMillis(),
                         monitor.delayMillis(),
                         monitor.input() instanceof MonitorInput.Search,
-                        monitor.input() instanceof DocumentInput
-                                && MonitorRun.progressOf(state).getScan().getIsBehind()
+                        MonitorRun.progressOf(state).getScansMap().values().stream()
+                                        .anyMatch(ScanProgress::getIsBehind)
                                 && !isFull(state)))
                 : Optional.empty();
     }
@@ -112,18 +120,50 @@ final class MonitorJobs implements JobKind {
     /** @param lookBack a document monitor without positions reads so many of the last operations of each shard */
     Evaluation read(
             StoredMonitor stored, JobState state, Period period, Access access, RequestMemory memory, int lookBack) {
-        Findings findings = null;
-        if (stored.monitor().input() instanceof DocumentInput input) {
-            Caller caller = Caller.ofTask(access.to(Action.SEARCH), memory).at(period.endMillis());
-            findings = new Findings(stored, scan(stored, input, state, caller, lookBack), period.endMillis(), secrets);
+        Monitor monitor = stored.monitor();
+        var reading = new MonitorInput.Reading(requests, access, memory, period);
+        List<Findings> findings = new ArrayList<>();
+        Map<String, @Nullable Object> result =
+                switch (monitor.input()) {
+                    case MonitorInput.Request request -> request.read(reading);
+                    case DocumentInput input -> {
+                        Caller caller =
+                                Caller.ofTask(access.to(Action.SEARCH), memory).at(period.endMillis());
+                        findings.add(new Findings(
+                                stored, scan(stored, input, state, caller, lookBack), period.endMillis(), secrets));
+                        yield findings.getFirst().byQuery();
+                    }
+                    case MonitorInput.Delegates(List<String> ids) -> {
+                        Map<String, @Nullable Object> triggered = new LinkedHashMap<>();
+                        for (String id : ids) {
+                            StoredMonitor delegate = monitors.delegate(id, access);
+                            Evaluation own = read(delegate, state, period, access, memory, lookBack);
+                            findings.addAll(own.findings());
+                            triggered.put(id, hasTriggered(delegate, own, period));
+                        }
+                        yield triggered;
+                    }
+                };
+        return new Evaluation(monitor, reading, threads, result, findings);
+    }
+
+    /** A delegate gets no alert, and sends no message. Its failure is that of the workflow. */
+    private boolean hasTriggered(StoredMonitor delegate, Evaluation input, Period period) {
+        MonitorRun run = newRun(delegate, period, "");
+        boolean holds = false;
+        for (Trigger trigger : delegate.monitor().triggers()) {
+            Evaluation.Outcome outcome = input.of(trigger, run.context(trigger, input.results(), List.of()));
+            if (!outcome.failure().isEmpty()) {
+                throw SearchException.invalid("delegate [" + delegate.id() + "]: " + outcome.failure());
+            }
+            holds |= !outcome.matches().isEmpty();
         }
-        return new Evaluation(
-                stored.monitor(), new MonitorInput.Reading(requests, access, memory, period), threads, findings);
+        return holds;
     }
 
     private DocumentScan.Result scan(
             StoredMonitor stored, DocumentInput input, JobState state, Caller caller, int lookBack) {
-        MonitorProgress progress = MonitorRun.progressOf(state);
+        ScanProgress before = MonitorRun.progressOf(state).getScansMap().get(stored.id());
         if (isFull(state)) {
             throw new SearchException(
                     ErrorCode.REJECTED_EXECUTION, "the earlier findings and alerts cannot be written");
@@ -135,7 +175,7 @@ final class MonitorJobs implements JobKind {
         caller.access().require(Action.SEARCH);
         try (DocumentScan scan = new DocumentScan(searches, input, caller, false)) {
             return scan.scan(
-                    progress.hasScan() ? progress.getScan() : scan.start(lookBack),
+                    before == null ? scan.start(lookBack) : before,
                     stored.monitor().json().required("last_update_time").asLong(),
                     readsSources,
                     cluster);

@@ -64,6 +64,7 @@ final class MonitorRun {
         this.next = MonitorProgress.newBuilder()
                 .setMonitorName(monitor().name())
                 .setMonitorVersion(stored.revision())
+                .setIsWorkflow(monitor().isWorkflow())
                 .setUserName(monitor().json().at("user", "name").text())
                 .addAllBackendRoles(stored.backendRoles());
     }
@@ -77,19 +78,19 @@ final class MonitorRun {
     }
 
     Result evaluate(JobState state, Evaluation input) {
-        input.findings().ifPresent(findings -> {
+        input.findings().forEach(findings -> {
             records.addAll(findings.records(reader));
-            next.setScan(findings.scan().progress());
+            next.putScans(findings.stored().id(), findings.scan().progress());
         });
         return apply(state, input.results(), input::of);
     }
 
     /** The input has failed. */
     Result fail(JobState state, String reason) {
-        MonitorProgress before = progressOf(state);
-        if (before.hasScan()) {
-            next.setScan(before.getScan().toBuilder().setIsBehind(false));
-        }
+        progressOf(state)
+                .getScansMap()
+                .forEach((id, scan) ->
+                        next.putScans(id, scan.toBuilder().setIsBehind(false).build()));
         return apply(state, List.of(), (_, _) -> Evaluation.Outcome.failed(reason));
     }
 
@@ -121,7 +122,7 @@ final class MonitorRun {
     }
 
     private static boolean isFinding(Trigger trigger, String key) {
-        return trigger.condition() instanceof QueryCondition && !key.isEmpty();
+        return trigger.condition() instanceof Trigger.OnQueries && !key.isEmpty();
     }
 
     /** The last records of the alerts of a trigger or a monitor that is gone. */
@@ -165,7 +166,7 @@ final class MonitorRun {
         }
     }
 
-    private Map<String, @Nullable Object> context(Trigger trigger, List<?> results, List<Alert> alerts) {
+    Map<String, @Nullable Object> context(Trigger trigger, List<?> results, List<Alert> alerts) {
         Map<String, @Nullable Object> ofMonitor = JsonMaps.readObject(
                 monitor().json().without(List.of("ui_metadata", "triggers")).toBytes());
         ofMonitor.put("_id", stored.id());

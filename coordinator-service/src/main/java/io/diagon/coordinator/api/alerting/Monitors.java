@@ -31,6 +31,7 @@ import io.diagon.settings.AlertingSettings;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -88,15 +89,56 @@ final class Monitors {
                 .orElseThrow(() -> new SearchException(ErrorCode.RESOURCE_NOT_FOUND, "Monitor not found [" + id + "]"));
     }
 
+    /** The monitor in the path. The routes of workflows find no monitor, because they have other permissions. */
+    StoredMonitor named(RestRequest request, boolean onlyWorkflows) {
+        StoredMonitor stored = get(request.variable("id"), request.access());
+        if (onlyWorkflows && !stored.monitor().isWorkflow()) {
+            throw new SearchException(ErrorCode.RESOURCE_NOT_FOUND, "Workflow not found [" + stored.id() + "]");
+        }
+        return stored;
+    }
+
+    /** Fails with status 400 unless the user may run this monitor in a workflow. */
+    StoredMonitor delegate(String id, Access access) {
+        access.require(Action.GET_MONITOR);
+        StoredMonitor delegate;
+        try {
+            delegate = get(id, access);
+        } catch (SearchException missing) {
+            throw SearchException.invalid("a delegate is missing [" + id + "]", missing);
+        }
+        if (delegate.monitor().isWorkflow()
+                || delegate.monitor().triggers().stream().anyMatch(trigger -> trigger.forMillis() > 0)) {
+            throw SearchException.invalid(
+                    "a delegate must not be a workflow, or have a trigger with [for] [" + id + "]");
+        }
+        return delegate;
+    }
+
+    /** The ids of the workflows that have this delegate. */
+    List<String> workflowsOf(String id) {
+        return all().stream()
+                .map(StoredMonitor::of)
+                .filter(each ->
+                        each.monitor().input() instanceof MonitorInput.Delegates(List<String> ids) && ids.contains(id))
+                .map(StoredMonitor::id)
+                .toList();
+    }
+
     List<Resource> all() {
         return commands.state().objects().values(StoredMonitor.KIND, Resource.class);
     }
 
     /** Parses the body of a request as the monitor of its user, and checks its scripts, templates and channels. */
-    StoredMonitor parse(RestRequest request, String id, @Nullable StoredMonitor old) {
+    StoredMonitor parse(RestRequest request, String id, @Nullable StoredMonitor old, boolean isWorkflow) {
         Identity user = request.access().user();
         Json body = request.json();
-        Monitor given = Monitor.parse(body.with(RBAC_ROLES, null));
+
+        Monitor given = Monitor.parse(body.with(RBAC_ROLES, null)
+                .with("workflow_type", isWorkflow ? body.find("workflow_type").orElse(Json.of("composite")) : null));
+        if (old != null && old.monitor().isWorkflow() != isWorkflow) {
+            throw body.invalid("a monitor cannot become a workflow, nor the reverse");
+        }
         Json now = Json.of(clock.millis());
         Json since =
                 old != null && old.monitor().isEnabled() ? old.monitor().json().at("enabled_time") : now;
@@ -151,8 +193,18 @@ final class Monitors {
                                         () -> buckets.check(((MonitorInput.Search) monitor.input())
                                                 .bodyOf(new JobKind.Period(0, 0))))
                                 .script();
-                    case QueryCondition queries ->
-                        Monitor.at("condition", () -> queries.check((DocumentInput) monitor.input()))
+                    case Trigger.OnQueries(TermExpression expression) ->
+                        Monitor.at(
+                                        "condition",
+                                        () -> expression.check(
+                                                DocumentInput.termsOf(((DocumentInput) monitor.input()).queries())))
+                                .script();
+                    case Trigger.OnMonitors(TermExpression expression) ->
+                        Monitor.at(
+                                        "condition",
+                                        () -> expression.check(term -> ((MonitorInput.Delegates) monitor.input())
+                                                .ids()
+                                                .contains(term.value())))
                                 .script();
                     case Trigger.OnRows _, Trigger.OnRowCount _ -> null;
                 };
@@ -178,18 +230,20 @@ final class Monitors {
                     + AlertingSettings.MAX_MONITORS.name() + "] allows [" + limit + "]");
         }
         FeatureLevels.requireReached(commands.state().featureLevel(), FeatureLevels.VERSION_1_1, StoredMonitor.KIND);
-        Optional<ScanProgress> start = Optional.empty();
+        Map<String, ScanProgress> starts = new HashMap<>();
         if (stored.monitor().isEnabled()) { // so a broken monitor can be disabled
-            start = tryInput(stored, request);
+            tryInput(stored, request, starts);
         }
         store(stored.resource().toBuilder());
-        start.ifPresent(positions -> begin(stored, positions));
+        if (!starts.isEmpty()) {
+            begin(stored, starts);
+        }
         return StoredMonitor.of(
                 stored.resource().toBuilder().setRevision(stored.revision() + 1).build());
     }
 
     /** A document monitor finds what is written after its start. An edit keeps the positions in its old indices. */
-    private void begin(StoredMonitor stored, ScanProgress start) {
+    private void begin(StoredMonitor stored, Map<String, ScanProgress> starts) {
         boolean isNew = stored.monitor()
                 .json()
                 .at("enabled_time")
@@ -197,31 +251,44 @@ final class Monitors {
         ClusterState cluster = commands.state();
         states.update(stored.job(), state -> {
             MonitorProgress.Builder progress = MonitorRun.progressOf(state).toBuilder();
-            Map<String, IndexPosition> positions = new TreeMap<>(
-                    NewDocuments.Positions.of(start.getPositionsList()).byName());
-            if (!isNew) {
-                positions.putAll(NewDocuments.Positions.of(progress.getScan().getPositionsList())
-                        .byName());
-            }
+            starts.forEach((id, start) -> {
+                Map<String, IndexPosition> positions = new TreeMap<>(
+                        NewDocuments.Positions.of(start.getPositionsList()).byName());
+                if (!isNew && progress.containsScans(id)) {
+                    positions.putAll(NewDocuments.Positions.of(
+                                    progress.getScansOrThrow(id).getPositionsList())
+                            .byName());
+                }
+                progress.putScans(
+                        id,
+                        ScanProgress.newBuilder()
+                                .addAllPositions(positions.values())
+                                .build());
+            });
             return JobTurns.withRevision(state, stored.revision() + 1, cluster)
-                    .setProgress(progress.setScan(ScanProgress.newBuilder().addAllPositions(positions.values()))
-                            .build()
-                            .toByteString())
+                    .setProgress(progress.build().toByteString())
                     .build();
         });
     }
 
     /**
-     * Refuses a malformed or forbidden input. An index may be missing or unavailable now. Returns the present positions
-     * of a document monitor.
+     * Refuses a malformed or forbidden input. An index may be missing or unavailable now.
+     *
+     * @param starts gets the present positions of each document monitor
      */
-    private Optional<ScanProgress> tryInput(StoredMonitor stored, RestRequest request) {
+    private void tryInput(StoredMonitor stored, RestRequest request, Map<String, ScanProgress> starts) {
+        if (stored.monitor().input() instanceof MonitorInput.Delegates(List<String> ids)) {
+            ids.forEach(id -> tryInput(delegate(id, request.access()), request, starts));
+            return;
+        }
         long now = clock.millis();
         JobKind.Period period = new JobKind.Period(stored.schedule().startOf(now), now);
         var reading = new MonitorInput.Reading(requests, request.access(), request.memory(), period);
         try {
             if (stored.monitor().input() instanceof DocumentInput input) {
-                return Monitor.at("inputs[0]", () -> tryQueries(input, request));
+                Monitor.at("inputs[0]", () -> tryQueries(input, request))
+                        .ifPresent(start -> starts.put(stored.id(), start));
+                return;
             }
             Monitor.at(
                     "inputs[0]",
@@ -241,7 +308,6 @@ final class Monitors {
                 throw failure;
             }
         }
-        return Optional.empty();
     }
 
     private Optional<ScanProgress> tryQueries(DocumentInput input, RestRequest request) {

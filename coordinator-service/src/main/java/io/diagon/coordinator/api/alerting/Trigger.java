@@ -25,6 +25,7 @@ record Trigger(
         QUERY_LEVEL_TRIGGER,
         BUCKET_LEVEL_TRIGGER,
         DOCUMENT_LEVEL_TRIGGER,
+        CHAINED_ALERT_TRIGGER,
         PPL_TRIGGER;
 
         String label() {
@@ -32,7 +33,13 @@ record Trigger(
         }
     }
 
-    sealed interface Condition permits OnResult, OnRowCount, OnRows, BucketCondition, QueryCondition {}
+    sealed interface Condition permits OnResult, OnRowCount, OnRows, BucketCondition, OnQueries, OnMonitors {}
+
+    /** It holds for a document, by the queries that match it. */
+    record OnQueries(TermExpression expression) implements Condition {}
+
+    /** It holds for a period, by the delegates that have a trigger which holds. */
+    record OnMonitors(TermExpression expression) implements Condition {}
 
     /** A script on {@code ctx}. */
     record OnResult(Script script) implements Condition {}
@@ -50,6 +57,12 @@ record Trigger(
 
     /** @param given may lack the object that names its kind, as before OpenSearch 1.1 */
     static Trigger parse(Json given, Kind kind) {
+        if (given.find(kind.label()).isPresent() && given.find("actions").isPresent()) { // as in OpenSearch's manual
+            return parse(
+                    given.with("actions", null)
+                            .with(kind.label(), given.at(kind.label()).with("actions", given.at("actions"))),
+                    kind);
+        }
         boolean isWrapped = given.asObject("trigger").size() == 1
                 && given.members().keySet().iterator().next().endsWith("_trigger");
         if (isWrapped && given.find(kind.label()).isEmpty()) {
@@ -100,7 +113,10 @@ record Trigger(
             return BucketCondition.parse(condition);
         }
         if (kind == Kind.DOCUMENT_LEVEL_TRIGGER) {
-            return QueryCondition.parse(condition);
+            return new OnQueries(TermExpression.parse(condition, TermExpression.QUERY));
+        }
+        if (kind == Kind.CHAINED_ALERT_TRIGGER) {
+            return new OnMonitors(TermExpression.parse(condition, TermExpression.MONITOR));
         }
         condition.allowOnly("condition", "script");
         return new OnResult(ScriptParser.script(condition.required("script"), Script.Context.PROCESSOR_CONDITIONAL));

@@ -206,12 +206,7 @@ public final class JobStates {
         } else {
             operation.setIfSeqNo(current.seqNo).setIfPrimaryTerm(current.term);
         }
-        WriteResult result = documents
-                .write(SystemIndex.JOBS, List.of(operation.build()), RefreshPolicy.NONE)
-                .getFirst();
-        if (result.hasFailure()) {
-            throw new SearchException(result.getFailure());
-        }
+        WriteResult result = documents.write(SystemIndex.JOBS, operation, RefreshPolicy.NONE);
         return isEmpty
                 ? new Version(next, NO_DOCUMENT, 0, true)
                 : new Version(next, result.getSeqNo(), result.getPrimaryTerm(), true);

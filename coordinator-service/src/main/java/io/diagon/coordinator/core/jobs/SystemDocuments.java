@@ -79,6 +79,14 @@ public final class SystemDocuments {
                 : List.of();
     }
 
+    /** The number of matches of a query; 0 if the index is missing. */
+    public long count(SystemIndex index, Json query) {
+        Json body = query.under("query").with("size", Json.of(0)).with("track_total_hits", Json.of(true));
+        return index.existsIn(commands.state())
+                ? search(index, body, response -> response.hits().total())
+                : 0;
+    }
+
     /** The sum of a field in the matches of a query; 0 if the index is missing. */
     public long sum(SystemIndex index, Json query, String field) {
         Json body = Json.of(field)
@@ -113,6 +121,15 @@ public final class SystemDocuments {
                 .map(operation -> new BulkExecutor.BulkItem(index.indexName(), operation, false, null, null))
                 .toList();
         return writes.writeOwn(items, refresh, TIMEOUT);
+    }
+
+    /** Writes one document, and fails if that does. */
+    public WriteResult write(SystemIndex index, WriteOperation.Builder operation, RefreshPolicy refresh) {
+        WriteResult result = write(index, List.of(operation.build()), refresh).getFirst();
+        if (result.hasFailure()) {
+            throw new SearchException(result.getFailure());
+        }
+        return result;
     }
 
     /** Does nothing if the index exists. It has no owner, because it serves all users. */

@@ -18,13 +18,17 @@ public enum SystemIndex {
         {"monitor_id": KEYWORD, "monitor_name": TEXT, "trigger_id": KEYWORD, "trigger_name": TEXT,
          "state": KEYWORD, "severity": KEYWORD, "monitor_user": {"properties": {"backend_roles": KEYWORD}},
          "start_time": DATE, "last_notification_time": DATE, "acknowledged_time": DATE, "end_time": DATE,
-         "found_time": DATE}"""),
+         "found_time": DATE, "workflow_id": KEYWORD}"""),
     /** A record for each document that a query of a document monitor has matched. */
     FINDINGS(IndexNames.FINDINGS, "1s", """
         {"id": KEYWORD, "monitor_id": KEYWORD, "monitor_name": TEXT, "index": KEYWORD, "related_doc_ids": KEYWORD,
          "queries": {"properties": {"id": KEYWORD, "name": TEXT, "tags": TEXT}}, "reader": KEYWORD,
          "timestamp": DATE}"""),
 
+    /** The comments of users on alerts. */
+    COMMENTS(IndexNames.COMMENTS, "1s", """
+        {"entity_id": KEYWORD, "entity_type": KEYWORD, "content": TEXT, "user": KEYWORD, "created_time": DATE,
+         "last_updated_time": DATE, "owner": KEYWORD, "backend_roles": KEYWORD}"""),
     /** The asynchronous searches with their results. */
     SEARCHES(IndexNames.SEARCHES, "1s", """
         {"owner": KEYWORD, "bytes": {"type": "long"}, "expiration_time_in_millis": DATE}"""),

@@ -85,12 +85,16 @@ final class BuiltInResources {
                         "Reads monitors and their alerts",
                         List.of(
                                 "cluster:admin/opendistro/alerting/*/get",
-                                "cluster:admin/opensearch/alerting/findings/get",
+                                "cluster:admin/opensearch/alerting/*/get",
+                                "cluster:admin/opensearch/alerting/comments/search",
                                 "cluster:admin/opendistro/alerting/monitor/search")),
                 role(
                         "alerting_ack_alerts",
                         "Reads and acknowledges alerts",
-                        List.of("cluster:admin/opendistro/alerting/alerts/*")),
+                        List.of(
+                                "cluster:admin/opendistro/alerting/*alerts/*",
+                                "cluster:admin/opensearch/alerting/workflow_alerts/get",
+                                "cluster:admin/opensearch/alerting/comments/*")),
                 role(
                         "asynchronous_search_full_access",
                         "Runs asynchronous searches in the indices that other roles let it read",
