@@ -3,6 +3,7 @@ package io.diagon.coordinator.http;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.index.IndexNames;
 
 /** Shows the revision of a stored object as the version of a document, as OpenSearch's plugins have it. */
 public final class Revisions {
@@ -20,6 +21,16 @@ public final class Revisions {
                 .with("_version", Json.of(revision))
                 .with("_seq_no", Json.of(revision - 1))
                 .with("_primary_term", Json.of(PRIMARY_TERM));
+    }
+
+    /** The response to a deletion. Clients require the members of a document, and the one copy is the cluster state. */
+    public static Json ofDeleted(String id, long revision) {
+        return of(id, revision + 1)
+                .with("_index", Json.of(IndexNames.JOBS))
+                .with("result", Json.of("deleted"))
+                .with(
+                        "_shards",
+                        Json.of(1).under("total").with("successful", Json.of(1)).with("failed", Json.of(0)));
     }
 
     /**

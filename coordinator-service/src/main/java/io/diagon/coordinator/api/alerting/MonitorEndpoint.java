@@ -9,7 +9,6 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.Revisions;
-import io.diagon.dsl.json.Json;
 import io.diagon.error.SearchException;
 import java.util.List;
 import java.util.UUID;
@@ -79,8 +78,7 @@ final class MonitorEndpoint implements RestEndpoint, ResourceType.Owner {
                     "the monitor is a delegate of the workflows " + monitors.workflowsOf(old.id()));
         }
         remove(old);
-        return RestResponse.json(
-                Revisions.of(old.id(), old.revision() + 1).with("result", Json.of("deleted"))::writeTo);
+        return RestResponse.json(Revisions.ofDeleted(old.id(), old.revision())::writeTo);
     }
 
     /** A delegate of another workflow stays. */

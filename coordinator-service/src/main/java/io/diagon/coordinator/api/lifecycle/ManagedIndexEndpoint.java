@@ -49,10 +49,17 @@ final class ManagedIndexEndpoint implements RestEndpoint {
     public void register(RestRoutes routes) {
         Map.<String, RestHandler>of(
                         "add", this::add, "remove", this::remove, "change_policy", this::change, "retry", this::retry)
-                .forEach((name, handler) ->
-                        routes.post(PATH + name + "/{index}", Action.MANAGE_INDEX, handler, TimeoutParameters.UNUSED));
+                .forEach((name, handler) -> {
+                    routes.post(PATH + name + "/{index}", Action.MANAGE_INDEX, handler, TimeoutParameters.UNUSED);
+                    routes.post(
+                            PATH + name,
+                            Action.MANAGE_INDEX,
+                            _ -> { // the parameter [index] selects the route above
+                                throw SearchException.invalid("Missing indices");
+                            });
+                });
         for (String path : List.of("explain", "explain/{index}")) {
-            routes.get(
+            routes.getOrPost(
                     PATH + path,
                     Action.EXPLAIN_MANAGED_INDEX,
                     this::explain,
@@ -150,6 +157,7 @@ final class ManagedIndexEndpoint implements RestEndpoint {
                 .forEach(index -> IndexPolicy.ifValid(index.getManaged().getPolicy())
                         .ifPresent(policy -> policy.authorize(index, request.access())));
         return update(request, _ -> true, managed -> {
+            require(managed.hasPolicy(), "This index is not being managed.");
             require(managed.getFailed(), "This index is not in failed state.");
             ManagedIndex.Builder next = managed.toBuilder()
                     .clearFailed()
@@ -206,6 +214,7 @@ final class ManagedIndexEndpoint implements RestEndpoint {
     }
 
     private RestResponse explain(RestRequest request) {
+        request.optionalJson().allowOnly("explain");
         List<IndexMetadata> selected = ListParameters.select(
                 request,
                 resolve(request).stream()

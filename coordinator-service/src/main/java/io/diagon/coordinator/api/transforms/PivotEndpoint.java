@@ -330,7 +330,7 @@ final class PivotEndpoint implements RestEndpoint, ResourceType.Owner {
     private Json delete(StoredPivot stored) {
         store(stored.toResource().clearDefinition());
         runner.onDeleted(stored.jobId());
-        return Revisions.of(stored.id(), stored.revision() + 1).with("result", Json.of("deleted"));
+        return Revisions.ofDeleted(stored.id(), stored.revision());
     }
 
     private void store(Resource.Builder resource) {

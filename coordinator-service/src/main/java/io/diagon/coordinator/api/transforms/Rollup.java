@@ -1,13 +1,17 @@
 package io.diagon.coordinator.api.transforms;
 
 import com.google.protobuf.ByteString;
+import io.diagon.coordinator.core.index.SettingsParser;
+import io.diagon.coordinator.core.index.SettingsWriter;
 import io.diagon.coordinator.core.search.model.SearchRequest;
 import io.diagon.dsl.json.Json;
+import io.diagon.dsl.json.RawJson;
 import io.diagon.dsl.template.Template;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.FieldTypes;
 import io.diagon.protocol.aggregation.CardinalityPartial;
+import io.diagon.protocol.cluster.IndexDefinition;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.write.WriteOperation;
@@ -78,11 +82,27 @@ record Rollup(Json json, List<Dimension> dimensions, List<Summary> summaries) im
         Rollup rollup = new Rollup(
                 json.with("dimensions", Pivot.toJson(dimensions))
                         .with("metrics", metrics)
-                        .with("target_index", Json.of(target)),
+                        .with("target_index", Json.of(target))
+                        .with(
+                                "target_index_settings",
+                                json.find("target_index_settings")
+                                        .map(Rollup::nested)
+                                        .orElse(null)),
                 dimensions,
                 summaries);
         var _ = rollup.routing();
         return rollup;
+    }
+
+    /** Checks the settings, and returns them as {@code _settings} shows them. */
+    private static Json nested(Json settings) {
+        SettingsParser.Parsed parsed = SettingsParser.parse(settings);
+        IndexDefinition definition = IndexDefinition.newBuilder()
+                .putAllSettings(parsed.values())
+                .setAnalysis(parsed.analysis())
+                .build();
+        return Json.parse(ByteString.copyFrom(
+                RawJson.bytes(json -> SettingsWriter.write(SettingsWriter.of(definition), false, json))));
     }
 
     /** One {@code stats} costs as much as any of its values, so a rollup keeps them all. */

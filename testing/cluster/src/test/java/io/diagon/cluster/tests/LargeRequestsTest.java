@@ -453,7 +453,7 @@ class LargeRequestsTest {
         assertThat(writer.send("PUT", "/books-large/_doc/2", "{\"a\": \"" + "x".repeat(60 << 20) + "\"}")
                         .status())
                 .isIn(201, 429);
-        writer.put("/books-large/_doc/2", "{\"a\": \"" + "x".repeat(40 << 20) + "\"}");
+        writer.put("/books-large/_doc/2", "{\"a\": \"" + "x".repeat(30 << 20) + "\"}");
         assertThat(writer.send("POST", "/books-large/_update/2", "{\"doc\": {\"n\": 1}}")
                         .status())
                 .isEqualTo(429);
