@@ -44,7 +44,7 @@ import java.util.Map;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 
-/** The actions of index policies. */
+/** The actions of index policies. The file has over 400 lines, because it keeps each action beside its permissions. */
 final class IndexActions {
     static final Duration TIMEOUT = Duration.ofSeconds(30);
 
