@@ -256,6 +256,20 @@ final class AlertEndpoint implements RestEndpoint {
                 .under("bool");
     }
 
+    /** Fails if the search has a member that could leave the filter of its query. */
+    static void requirePlainSearch(Json body) {
+        body.allowOnly(
+                "search",
+                "query",
+                "from",
+                "size",
+                "sort",
+                "search_after",
+                "track_total_hits",
+                "version",
+                "seq_no_primary_term");
+    }
+
     static Json sharesRole(String field, Access access) {
         return Json.array(access.user().backendRoles().stream().map(Json::of).toList())
                 .under(field)

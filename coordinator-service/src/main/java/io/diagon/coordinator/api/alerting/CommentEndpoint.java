@@ -147,16 +147,7 @@ final class CommentEndpoint implements RestEndpoint {
 
     private RestResponse search(RestRequest request) {
         Json body = request.optionalJson();
-        body.allowOnly(
-                "search",
-                "query",
-                "from",
-                "size",
-                "sort",
-                "search_after",
-                "track_total_hits",
-                "version",
-                "seq_no_primary_term");
+        AlertEndpoint.requirePlainSearch(body);
         if (monitors.isFiltered() && !request.access().readsEverything()) {
             body = body.with(
                     "query",

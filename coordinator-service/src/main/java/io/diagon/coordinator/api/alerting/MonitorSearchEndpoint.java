@@ -57,17 +57,7 @@ final class MonitorSearchEndpoint implements RestEndpoint {
         Json body = request.optionalJson();
         boolean isFiltered = monitors.isFiltered() && !request.access().readsEverything();
         // An aggregation could leave the filter of the query.
-        (isFiltered ? body : body.without(List.of("aggs", "aggregations")))
-                .allowOnly(
-                        "search",
-                        "query",
-                        "from",
-                        "size",
-                        "sort",
-                        "search_after",
-                        "track_total_hits",
-                        "version",
-                        "seq_no_primary_term");
+        AlertEndpoint.requirePlainSearch(isFiltered ? body : body.without(List.of("aggs", "aggregations")));
         if (isFiltered) {
             body = body.with(
                     "query",

@@ -40,7 +40,7 @@ final class BatchedReduce {
     private int answeredShards;
     private long totalHits;
 
-    /** @param onProgress null: nobody asks for partial results */
+    /** @param onProgress null: the search has no partial results */
     BatchedReduce(SearchPlan plan, @Nullable Consumer<SearchProgress> onProgress) {
         this.plan = plan;
         this.onProgress = onProgress;

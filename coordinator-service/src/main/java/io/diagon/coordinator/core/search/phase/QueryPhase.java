@@ -98,7 +98,7 @@ public final class QueryPhase {
 
     /**
      * @param onArrival gets the response of each node at once, on the thread that receives it
-     * @param onProgress is called for each shard; null: nobody asks
+     * @param onProgress is called for each shard; null: the search has no partial results
      */
     PendingResult<Results> start(
             SearchPlan plan,

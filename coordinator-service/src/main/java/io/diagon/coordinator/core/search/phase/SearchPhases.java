@@ -105,7 +105,7 @@ public final class SearchPhases {
         return start(request, planning, null);
     }
 
-    /** @param onProgress must not block; null: nobody asks for partial results */
+    /** @param onProgress must not block; null: the search has no partial results */
     public PendingResult<SearchResponse> start(
             SearchRequest request,
             Function<SearchRequest, SearchPlan> planning,
