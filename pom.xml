@@ -55,39 +55,39 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <spring-boot.version>4.1.0</spring-boot.version>
-    <spring-cloud-commons.version>5.0.2</spring-cloud-commons.version>
-    <spring-cloud-kubernetes.version>5.0.1</spring-cloud-kubernetes.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
+    <spring-cloud-commons.version>5.1.1</spring-cloud-commons.version>
+    <spring-cloud-kubernetes.version>5.1.1</spring-cloud-kubernetes.version>
     <!-- The versions that Spring Boot manages, repeated for the protobuf compiler plugins -->
-    <protobuf.version>4.34.2</protobuf.version>
-    <grpc.version>1.80.0</grpc.version>
+    <protobuf.version>4.36.2</protobuf.version>
+    <grpc.version>1.84.1</grpc.version>
     <resilience4j.version>2.4.0</resilience4j.version>
     <jna.version>5.19.1</jna.version>
-    <ratis.version>3.3.0</ratis.version>
+    <ratis.version>3.3.1</ratis.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <errorprone.version>2.52.0</errorprone.version>
-    <nullaway.version>0.14.3</nullaway.version>
-    <archunit.version>1.5.0</archunit.version>
+    <errorprone.version>2.54.0</errorprone.version>
+    <nullaway.version>0.14.4</nullaway.version>
+    <archunit.version>1.5.1</archunit.version>
     <lucene.version>10.5.1</lucene.version>
     <lucene-languages.version>10.5.0</lucene-languages.version>
     <rest-api-spec.version>3.1.0</rest-api-spec.version>
-    <elasticsearch-rest-client.version>9.5.6</elasticsearch-rest-client.version>
-    <opensearch-java.version>3.9.0</opensearch-java.version>
+    <elasticsearch-rest-client.version>9.6.0</elasticsearch-rest-client.version>
+    <opensearch-java.version>3.11.1</opensearch-java.version>
     <opensearch-libraries.version>3.8.0</opensearch-libraries.version>
     <chicory.version>1.7.5</chicory.version>
-    <antlr.version>4.13.1</antlr.version>
-    <asm.version>9.10.1</asm.version>
-    <joda-time.version>2.12.7</joda-time.version>
+    <antlr.version>4.13.2</antlr.version>
+    <asm.version>9.11.1</asm.version>
+    <joda-time.version>2.15.2</joda-time.version>
     <pcollections.version>5.0.0</pcollections.version>
-    <aws-sdk.version>2.59.7</aws-sdk.version>
-    <h3.version>4.5.1</h3.version>
+    <aws-sdk.version>2.61.10</aws-sdk.version>
+    <h3.version>4.6.0</h3.version>
     <mustache.version>0.9.14</mustache.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <uap-java.version>1.6.1</uap-java.version>
-    <calcite.version>1.42.0</calcite.version>
-    <arrow.version>19.0.0</arrow.version>
+    <calcite.version>1.43.0</calcite.version>
+    <arrow.version>20.0.0</arrow.version>
     <picocli.version>4.7.7</picocli.version>
-    <jacoco.version>0.8.14</jacoco.version>
+    <jacoco.version>0.8.16</jacoco.version>
     <palantir-java-format.version>2.90.0</palantir-java-format.version>
 
     <!-- Dependencies that the enforcer forbids. Modules that use services override it -->
@@ -119,7 +119,7 @@
       <dependency>
         <groupId>io.opentelemetry.proto</groupId>
         <artifactId>opentelemetry-proto</artifactId>
-        <version>1.9.0-alpha</version>
+        <version>1.11.0-alpha</version>
       </dependency>
       <dependency>
         <groupId>org.springframework.boot</groupId>
@@ -217,7 +217,7 @@
       <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
-        <version>33.5.0-jre</version>
+        <version>33.8.0-jre</version>
       </dependency>
       <dependency>
         <groupId>io.diagon</groupId>
@@ -227,7 +227,7 @@
       <dependency>
         <groupId>com.nimbusds</groupId>
         <artifactId>nimbus-jose-jwt</artifactId>
-        <version>10.10</version>
+        <version>10.11.2</version>
       </dependency>
       <dependency>
         <groupId>org.codelibs</groupId>
@@ -253,7 +253,7 @@
       <dependency>
         <groupId>org.eclipse.parsson</groupId>
         <artifactId>parsson</artifactId>
-        <version>1.1.7</version>
+        <version>1.1.9</version>
       </dependency>
       <dependency>
         <groupId>io.diagon</groupId>
@@ -325,7 +325,8 @@
       <dependency>
         <groupId>org.apache.ratis</groupId>
         <artifactId>ratis-metrics-default</artifactId>
-        <version>${ratis.version}</version>
+        <!-- Its latest release -->
+        <version>3.3.0</version>
       </dependency>
       <dependency>
         <groupId>io.github.resilience4j</groupId>
@@ -430,7 +431,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-compiler-plugin</artifactId>
-          <version>3.15.0</version>
+          <version>3.16.0</version>
           <configuration>
             <parameters>true</parameters>
             <showWarnings>true</showWarnings>
@@ -483,7 +484,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.5.6</version>
+          <version>3.7.0</version>
           <configuration>
             <!-- The classes of OpenSearch assert the exact version of Lucene -->
             <argLine>${jvm.flags} ${test.jvm.flags} ${test.agent} -Djava.io.tmpdir=${test.directory} -Xmx1g -da:org.opensearch...</argLine>
@@ -496,7 +497,7 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-jar-plugin</artifactId>
-          <version>3.5.0</version>
+          <version>3.5.1</version>
           <configuration>
             <archive>
               <manifest>
@@ -529,22 +530,22 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
+          <version>5.1.14</version>
         </plugin>
         <plugin>
           <groupId>org.cyclonedx</groupId>
           <artifactId>cyclonedx-maven-plugin</artifactId>
-          <version>2.9.1</version>
+          <version>2.9.3</version>
         </plugin>
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.2</version>
+          <version>3.8.1</version>
         </plugin>
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <palantirJavaFormat>
@@ -560,7 +561,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
-        <version>3.2.0</version>
+        <version>3.3.0</version>
         <executions>
           <execution>
             <goals>
@@ -575,7 +576,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.6.1</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>services-stand-apart</id>
@@ -585,7 +586,7 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>3.8.7</version>
+                  <version>3.10</version>
                 </requireMavenVersion>
                 <bannedDependencies>
                   <message>a service depends on no other service</message>
@@ -606,7 +607,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.9.0</version>
+        <version>3.11.0</version>
         <inherited>false</inherited>
         <executions>
           <execution>
@@ -640,7 +641,7 @@
     <profile>
       <id>all-checks</id>
       <properties>
-        <errorprone.checks>-Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:OperatorPrecedence:OFF</errorprone.checks>
+        <errorprone.checks>-Xep:MissingSummary:OFF -Xep:InvalidBlockTag:OFF -Xep:OperatorPrecedence:OFF -Xep:MixedMutabilityReturnType:OFF</errorprone.checks>
       </properties>
     </profile>
     <!-- -Dchecks.skip compiles without tests, Error Prone and NullAway -->

@@ -21,7 +21,7 @@ jobs:
       - uses: actions/setup-java@v4
         with: {distribution: temurin, java-version: 25, cache: maven}
       - uses: actions/setup-node@v4
-        with: {node-version: 20}
+        with: {node-version: 26}
       - uses: mamba-org/setup-micromamba@v2 # installs MinIO
       - uses: actions/cache@v4
         with:

@@ -13,7 +13,7 @@
   <name>Diagon Search: attachments</name>
 
   <properties>
-    <tika.version>3.3.3</tika.version>
+    <tika.version>4.3.0</tika.version>
   </properties>
 
   <dependencies>
@@ -52,6 +52,19 @@
       <version>${tika.version}</version>
       <scope>runtime</scope>
     </dependency>
+    <!-- They read the charset that a page declares, and choose between that and a guess -->
+    <dependency>
+      <groupId>org.apache.tika</groupId>
+      <artifactId>tika-encoding-detector-html</artifactId>
+      <version>${tika.version}</version>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.tika</groupId>
+      <artifactId>tika-ml-junkdetect</artifactId>
+      <version>${tika.version}</version>
+      <scope>runtime</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -64,7 +77,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.9.0</version>
+        <version>3.11.0</version>
         <executions>
           <execution>
             <id>module</id>

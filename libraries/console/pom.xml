@@ -136,7 +136,7 @@
     <plugins>
       <plugin>
         <artifactId>maven-resources-plugin</artifactId>
-        <version>2.6</version>
+        <version>3.5.0</version>
         <configuration>
           <!-- By default @ begins a placeholder too, but it is part of the names of libraries. -->
           <useDefaultDelimiters>false</useDefaultDelimiters>

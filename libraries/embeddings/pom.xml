@@ -21,12 +21,12 @@
     <dependency>
       <groupId>com.microsoft.onnxruntime</groupId>
       <artifactId>onnxruntime</artifactId>
-      <version>1.22.0</version>
+      <version>1.32.0</version>
     </dependency>
     <dependency>
       <groupId>ai.djl.huggingface</groupId>
       <artifactId>tokenizers</artifactId>
-      <version>0.36.0</version>
+      <version>0.42.0</version>
     </dependency>
     <!-- Only for its files: the model and its tokenizer -->
     <dependency>
@@ -48,7 +48,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.9.0</version>
+        <version>3.11.0</version>
         <executions>
           <!-- The jar of ONNX Runtime has 139 MB, and 15 MB of them are for Linux. They become a part of our jar. -->
           <execution>

@@ -22,7 +22,7 @@
     <dependency>
       <groupId>com.google.cloud</groupId>
       <artifactId>google-cloud-storage</artifactId>
-      <version>2.78.0</version>
+      <version>2.82.0</version>
       <exclusions>
         <exclusion><groupId>io.grpc</groupId><artifactId>*</artifactId></exclusion>
         <exclusion><groupId>org.conscrypt</groupId><artifactId>*</artifactId></exclusion>
@@ -43,7 +43,7 @@
       </plugin>
       <plugin>
         <artifactId>maven-dependency-plugin</artifactId>
-        <version>3.9.0</version>
+        <version>3.11.0</version>
         <executions>
           <execution>
             <id>module</id>

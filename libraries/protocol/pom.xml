@@ -55,15 +55,15 @@
               <goal>generate</goal>
             </goals>
             <configuration>
-              <protocVersion>${protobuf.version}</protocVersion>
-              <binaryMavenPlugins>
-                <binaryMavenPlugin>
+              <protoc>${protobuf.version}</protoc>
+              <plugins>
+                <plugin kind="binary-maven">
                   <groupId>io.grpc</groupId>
                   <artifactId>protoc-gen-grpc-java</artifactId>
                   <version>${grpc.version}</version>
                   <options>@generated=omit</options>
-                </binaryMavenPlugin>
-              </binaryMavenPlugins>
+                </plugin>
+              </plugins>
             </configuration>
           </execution>
         </executions>

@@ -15,7 +15,7 @@
     <dependency>
       <groupId>com.fasterxml.jackson.datatype</groupId>
       <artifactId>jackson-datatype-jsr310</artifactId>
-      <version>2.21.1</version>
+      <version>2.23.1</version>
     </dependency>
     <dependency>
       <groupId>jakarta.annotation</groupId>
@@ -25,7 +25,7 @@
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
-      <version>6.0.3</version>
+      <version>6.1.3</version>
     </dependency>
   </dependencies>
 
@@ -34,7 +34,7 @@
       <plugin>
         <groupId>org.openapitools</groupId>
         <artifactId>openapi-generator-maven-plugin</artifactId>
-        <version>7.27.0</version>
+        <version>7.29.0</version>
         <executions>
           <execution>
             <goals>
@@ -61,11 +61,11 @@
       </plugin>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.15.0</version>
+        <version>3.16.0</version>
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.6.0</version>
+        <version>3.7.0</version>
       </plugin>
     </plugins>
   </build>

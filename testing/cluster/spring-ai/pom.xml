@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
-  <!-- A project of its own, because Spring AI 1.1 needs Spring 6 and opensearch-java 2. -->
+  <!-- A project of its own, so that Spring AI gets the versions of Spring and opensearch-java that it asks for. -->
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>io.diagon</groupId>
@@ -9,7 +9,7 @@
   <name>Diagon Search: contract tests of Spring AI</name>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
 
@@ -17,12 +17,12 @@
     <dependency>
       <groupId>org.springframework.ai</groupId>
       <artifactId>spring-ai-opensearch-store</artifactId>
-      <version>1.1.0</version>
+      <version>2.0.3</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.ai</groupId>
       <artifactId>spring-ai-test</artifactId>
-      <version>1.1.0</version>
+      <version>2.0.3</version>
     </dependency>
   </dependencies>
 
@@ -30,11 +30,11 @@
     <plugins>
       <plugin>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.15.0</version>
+        <version>3.16.0</version>
       </plugin>
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
-        <version>3.5.4</version>
+        <version>3.7.0</version>
       </plugin>
     </plugins>
   </build>

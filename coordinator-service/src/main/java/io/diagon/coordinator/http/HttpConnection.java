@@ -42,6 +42,9 @@ import org.jspecify.annotations.Nullable;
  * <p>The file has over 400 lines, because all its methods change one state machine.
  */
 final class HttpConnection extends ChannelDuplexHandler implements ResponseChannel {
+    /** As in OpenSearch. Netty's default is 128, but a connection stops reading while its requests wait. */
+    static final int MAX_PIPELINED = 10_000;
+
     /** After this time, a body has to arrive at the minimum rate. */
     private static final long MIN_RATE_AFTER_SECONDS = 60;
 

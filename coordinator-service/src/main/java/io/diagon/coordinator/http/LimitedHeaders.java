@@ -40,7 +40,10 @@ final class LimitedHeaders extends DefaultHttpHeaders {
                 .setHeadersFactory(FACTORY)
                 .setTrailersFactory(FACTORY);
         return server.doOnChannelInit((_, channel, _) -> channel.pipeline()
-                .replace(NettyPipeline.HttpCodec, NettyPipeline.HttpCodec, new HttpServerCodec(config)));
+                .replace(
+                        NettyPipeline.HttpCodec,
+                        NettyPipeline.HttpCodec,
+                        new HttpServerCodec(config, HttpConnection.MAX_PIPELINED)));
     }
 
     /** The decoder calls this for each line. */

@@ -26,6 +26,7 @@ import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.embedded.EmbeddedChannel;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpServerCodec;
 import java.io.EOFException;
 import java.io.IOException;
@@ -184,7 +185,11 @@ class HttpConnectionTest {
                     protected void initChannel(Channel channel) {
                         channel.pipeline()
                                 .addLast(
-                                        new HttpServerCodec(MAX_HEAD_BYTES, MAX_HEAD_BYTES, 8192),
+                                        new HttpServerCodec(
+                                                new HttpDecoderConfig()
+                                                        .setMaxInitialLineLength(MAX_HEAD_BYTES)
+                                                        .setMaxHeaderSize(MAX_HEAD_BYTES),
+                                                HttpConnection.MAX_PIPELINED),
                                         new HttpConnection(connections));
                     }
                 })

@@ -8,6 +8,7 @@ import java.util.function.BiFunction;
 import org.apache.tika.Tika;
 import org.apache.tika.exception.TikaException;
 import org.apache.tika.exception.ZeroByteFileException;
+import org.apache.tika.metadata.HttpHeaders;
 import org.apache.tika.metadata.Metadata;
 import org.apache.tika.metadata.Office;
 import org.apache.tika.metadata.TikaCoreProperties;
@@ -37,7 +38,7 @@ public final class TextExtractor implements BiFunction<byte[], Integer, Map<Stri
         properties.put("author", metadata.get(TikaCoreProperties.CREATOR));
         properties.put("keywords", metadata.get(Office.KEYWORDS));
         properties.put("date", metadata.get(TikaCoreProperties.CREATED));
-        properties.put("content_type", metadata.get(Metadata.CONTENT_TYPE));
+        properties.put("content_type", metadata.get(HttpHeaders.CONTENT_TYPE));
         properties.put("content_length", Integer.toString(text.length()));
         properties.values().removeIf(value -> value == null || value.isEmpty());
         return properties;

@@ -177,7 +177,8 @@ final class LogDocuments {
                 value.getArrayValue().getValuesList().forEach(element -> write(element, json));
                 json.writeEndArray();
             }
-            case VALUE_NOT_SET -> json.writeNull();
+            // Only profiles have a table of strings. OTLP tells the receivers of logs to treat an index as no value.
+            case VALUE_NOT_SET, STRING_VALUE_STRINDEX -> json.writeNull();
         }
     }
 }

@@ -63,6 +63,7 @@ public final class IndexTable extends RelOptAbstractTable {
     private final Map<String, Boolean> completeTwins = new TreeMap<>();
     private long documents = -1;
 
+    @SuppressWarnings("NullAway") // a table has no schema, and getRelOptSchema may return null
     private IndexTable(
             Cluster cluster,
             String expression,
