@@ -30,6 +30,7 @@
     <module>libraries/storage</module>
     <module>libraries/azure</module>
     <module>libraries/gcs</module>
+    <module>libraries/aws</module>
     <module>libraries/client</module>
     <module>libraries/embeddings</module>
     <module>libraries/attachments</module>

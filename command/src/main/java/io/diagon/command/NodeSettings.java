@@ -50,6 +50,7 @@ final class NodeSettings {
         set.accept("diagon.path.repo", directory.path().resolve("repositories"));
         set.accept("diagon.embeddings.module", installation.module("embeddings"));
         set.accept("diagon.ingest.attachment-module", installation.module("attachments"));
+        set.accept("diagon.notifications.aws-module", installation.module("aws"));
         set.accept("diagon.path.modules.azure", installation.module("azure"));
         set.accept("diagon.path.modules.gcs", installation.module("gcs"));
         set.accept("logging.file.name", directory.log());

@@ -7,12 +7,14 @@ import io.diagon.coordinator.core.jobs.JobTurns;
 import io.diagon.coordinator.core.jobs.Jobs;
 import io.diagon.coordinator.core.jobs.Outbox;
 import io.diagon.coordinator.core.jobs.SystemDocuments;
+import io.diagon.coordinator.core.notifications.AwsChannels;
 import io.diagon.coordinator.core.notifications.Channels;
 import io.diagon.coordinator.core.notifications.Notifier;
 import io.diagon.coordinator.core.notifications.SmtpLogins;
 import io.diagon.coordinator.core.worker.FrontClient;
 import io.diagon.coordinator.http.JobLogins;
 import io.diagon.coordinator.http.SystemRetention;
+import java.nio.file.Path;
 import java.util.List;
 import org.springframework.beans.factory.InitializingBean;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -40,6 +42,14 @@ class JobConfiguration {
     @Bean
     SmtpLogins smtpLogins(Environment environment) {
         return Binder.get(environment).bindOrCreate("diagon.notifications", SmtpLogins.class);
+    }
+
+    @Bean
+    AwsChannels awsChannels(Environment environment) {
+        return new AwsChannels(Binder.get(environment)
+                .bind("diagon.notifications.aws-module", String.class)
+                .map(Path::of)
+                .orElse(null));
     }
 
     /** A worker starts no work on a schedule. */

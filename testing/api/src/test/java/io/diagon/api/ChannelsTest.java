@@ -137,10 +137,21 @@ class ChannelsTest extends SharedClusterTest {
         webhook      | {"url": "http://a", "method": "GET"}                      | webhook.method
         email_group  | {"recipient_list": ["a@b.c, d@e.f"]}                      | [email_group.recipient_list]
         smtp_account | {"host": "a", "port": 0, "method": "none", "from_address": "a@b.c"} | [smtp_account.port]
-        sns          | {"topic_arn": "a"}                                        | not supported [sns]""")
+        ses_account  | {"region": "a.example.com/", "from_address": "a@b.c"}     | [ses_account.region]
+        sns          | {"topic_arn": "a"}                                        | [sns.topic_arn]""")
     void aMistakeNamesItsPlace(String type, String details, String place) {
         assertBadRequest("POST", CONFIGS, """
             {"config": {"name": "a", "config_type": "%1$s", "%1$s": %2$s}}""".formatted(type, details), place);
+    }
+
+    @Test
+    void theModuleOfAwsIsFound() {
+        create("topic", "sns", "{\"topic_arn\": \"arn:aws:sns:eu-west-1:123456789012:ops\"}");
+        create("ses", "ses_account", "{\"region\": \"eu-west-1\", \"from_address\": \"diagon@example.com\"}");
+        create("by-ses", "email", "{\"email_account_id\": \"ses\", \"recipient_list\": [\"a@example.com\"]}");
+        assertThat(rest.get("/_plugins/_notifications/channels").findValuesAsString("config_id"))
+                .contains("topic", "by-ses")
+                .doesNotContain("ses");
     }
 
     @Test

@@ -42,6 +42,7 @@ record StandaloneCluster(List<Integer> ports, Path directory) {
                 "--diagon.path.data=" + directory,
                 "--diagon.path.modules.azure=" + module("azure"),
                 "--diagon.path.modules.gcs=" + module("gcs"),
+                "--diagon.notifications.aws-module=" + module("aws"),
                 "--diagon.ingest.attachment-module=" + module("attachments"),
                 "--diagon.embeddings.module=" + module("embeddings"));
         return Stream.concat(own, Stream.of(more)).toArray(String[]::new);

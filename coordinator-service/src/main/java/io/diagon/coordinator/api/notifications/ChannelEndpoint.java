@@ -3,6 +3,7 @@ package io.diagon.coordinator.api.notifications;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.ResourceType;
 import io.diagon.coordinator.core.index.IndexCommands;
+import io.diagon.coordinator.core.notifications.AwsChannels;
 import io.diagon.coordinator.core.notifications.Channel;
 import io.diagon.coordinator.core.notifications.Channels;
 import io.diagon.coordinator.core.notifications.Notifier;
@@ -32,9 +33,11 @@ final class ChannelEndpoint implements RestEndpoint, ResourceType.Owner {
 
     private final Channels channels;
     private final Notifier notifier;
+    private final AwsChannels aws;
     private final IndexCommands commands;
 
-    ChannelEndpoint(Channels channels, Notifier notifier, IndexCommands commands) {
+    ChannelEndpoint(Channels channels, Notifier notifier, AwsChannels aws, IndexCommands commands) {
+        this.aws = aws;
         this.channels = channels;
         this.notifier = notifier;
         this.commands = commands;
@@ -110,11 +113,14 @@ final class ChannelEndpoint implements RestEndpoint, ResourceType.Owner {
     private RestResponse put(Channels.Stored next, RestRequest request) {
         List<String> used = next.channel().usedIds();
         for (int i = 0; i < used.size(); i++) {
-            Channel.Type wanted = i == 0 ? Channel.Type.SMTP_ACCOUNT : Channel.Type.EMAIL_GROUP;
-            if (channels.get(used.get(i), request.access()).channel().type() != wanted) {
-                throw SearchException.invalid("[email] needs an [" + wanted.label() + "] at [" + used.get(i) + "]");
+            Channel.Type type =
+                    channels.get(used.get(i), request.access()).channel().type();
+            if (i == 0 ? !type.isAccount() : type != Channel.Type.EMAIL_GROUP) {
+                throw SearchException.invalid(
+                        "[email] needs " + (i == 0 ? "an account" : "an [email_group]") + " at [" + used.get(i) + "]");
             }
         }
+        aws.check(next.channel());
         channels.put(next);
         return RestResponse.object(json -> json.writeStringProperty("config_id", next.id()));
     }

@@ -27,6 +27,11 @@ public record Channel(String name, String description, Type type, boolean isEnab
     private static final Pattern HEADER_NAME = Pattern.compile("[\\w!#$%&'*+.^`|~-]+");
     private static final Set<String> FRAMING = Set.of("host", "content-length", "transfer-encoding", "connection");
 
+    /** It becomes part of a host name. */
+    private static final String REGION = "[a-z]+(-[a-z]+){1,3}-\\d+";
+
+    private static final String ROLE = "(arn:aws[a-z-]*:iam::\\d{12}:role/[!-~]+)?";
+
     public enum Type {
         SLACK,
         CHIME,
@@ -35,7 +40,9 @@ public record Channel(String name, String description, Type type, boolean isEnab
         ALERTMANAGER,
         EMAIL,
         EMAIL_GROUP,
-        SMTP_ACCOUNT;
+        SMTP_ACCOUNT,
+        SES_ACCOUNT,
+        SNS;
 
         /** The value of {@code config_type}. */
         public String label() {
@@ -44,7 +51,12 @@ public record Channel(String name, String description, Type type, boolean isEnab
 
         /** Whether messages can go to it. The other types are parts of an {@link #EMAIL}. */
         public boolean isReceiver() {
-            return this != EMAIL_GROUP && this != SMTP_ACCOUNT;
+            return this != EMAIL_GROUP && !isAccount();
+        }
+
+        /** Whether it sends the mails of an {@link #EMAIL}. */
+        public boolean isAccount() {
+            return this == SMTP_ACCOUNT || this == SES_ACCOUNT;
         }
 
         /** Fails with status 400 if the type is unknown. */
@@ -116,12 +128,29 @@ public record Channel(String name, String description, Type type, boolean isEnab
                                 .parse(details.required("method").asText(), "smtp_account.method")));
                 Mails.checkAddress(details.required("from_address"), "smtp_account.from_address");
             }
+            case SES_ACCOUNT -> {
+                details.allowOnly(label, "region", "role_arn", "from_address");
+                checkPattern("region", REGION);
+                checkPattern("role_arn", ROLE);
+                Mails.checkAddress(details.required("from_address"), "ses_account.from_address");
+            }
+            case SNS -> {
+                details.allowOnly(label, "topic_arn", "role_arn");
+                checkPattern("topic_arn", "arn:aws[a-z-]*:sns:" + REGION + ":\\d{12}:[\\w-]+(\\.fifo)?");
+                checkPattern("role_arn", ROLE);
+            }
         }
-        if (type.isReceiver() && type != Type.EMAIL) {
+        if (type.isReceiver() && type != Type.EMAIL && type != Type.SNS) {
             var _ = url();
             var _ = headers();
         }
         return new Channel(name, description, type, isEnabled, shown);
+    }
+
+    private void checkPattern(String member, String pattern) {
+        if (!details.textOr(member, "").matches(pattern)) {
+            throw details.invalid("[" + type.label() + "." + member + "] is missing or malformed");
+        }
     }
 
     private Json withRecipients() {

@@ -30,8 +30,6 @@ import javax.net.SocketFactory;
 
 /** Sends messages by SMTP. A password travels only over TLS, to a server whose certificate has its name. */
 record Mails(SmtpLogins logins) {
-    /** The status that OpenSearch reports for a sent mail. */
-    private static final int SENT = 200;
 
     /** Returns the address. Fails unless it is one mailbox. */
     static String checkAddress(Json address, String place) {
@@ -48,7 +46,7 @@ record Mails(SmtpLogins logins) {
     }
 
     /** The mail counts as sent if the server accepts any recipient, because a repeat would reach that one again. */
-    int send(Channel account, Set<String> recipients, Notification message, String key, DeniedHosts hosts)
+    void send(Channel account, Set<String> recipients, Notification message, String key, DeniedHosts hosts)
             throws IOException {
         RequestScope.current().requireWorker();
         String host = account.details().required("host").asText();
@@ -96,7 +94,6 @@ record Mails(SmtpLogins logins) {
         } catch (MessagingException failure) {
             throw failure.getCause() instanceof IOException known ? known : new IOException(failure);
         }
-        return SENT;
     }
 
     /** Its sockets connect only to the checked addresses, and close at the time limit, however slow the server is. */

@@ -25,6 +25,9 @@ import reactor.netty.resources.LoopResources;
 public final class Notifier {
     static final Duration CONNECT_TIME = Duration.ofSeconds(5);
     static final Duration SEND_TIME = Duration.ofSeconds(20);
+    /** The status that OpenSearch reports for a message that went to no webhook. */
+    private static final int SENT = 200;
+
     /** The status that OpenSearch reports for a channel that is not enabled. */
     public static final int MUTED = 423;
 
@@ -32,8 +35,11 @@ public final class Notifier {
     private final ClusterStateWatcher watcher;
     private final Webhooks webhooks;
     private final Mails mails;
+    private final AwsChannels aws;
 
-    public Notifier(Channels channels, ClusterStateWatcher watcher, LoopResources loops, SmtpLogins logins) {
+    public Notifier(
+            Channels channels, ClusterStateWatcher watcher, LoopResources loops, SmtpLogins logins, AwsChannels aws) {
+        this.aws = aws;
         this.channels = channels;
         this.watcher = watcher;
         this.webhooks = new Webhooks(loops);
@@ -59,6 +65,10 @@ public final class Notifier {
             return MUTED;
         }
         RequestScope.current().beforeChange();
+        if (channel.type() == Channel.Type.SNS) {
+            aws.publish(channel, message, key);
+            return SENT;
+        }
         DeniedHosts hosts = new DeniedHosts(watcher.current());
         try {
             return channel.type() == Channel.Type.EMAIL
@@ -73,10 +83,15 @@ public final class Notifier {
         Channel account = stored(channel.usedIds().getFirst());
         Set<String> recipients = new LinkedHashSet<>(channel.recipients());
         channel.groupIds().forEach(id -> recipients.addAll(stored(id).recipients()));
-        if (account.type() != Channel.Type.SMTP_ACCOUNT || recipients.isEmpty()) {
-            throw SearchException.invalid("the channel lacks an [smtp_account] or recipients");
+        if (!account.type().isAccount() || recipients.isEmpty()) {
+            throw SearchException.invalid("the channel lacks an account or recipients");
         }
-        return mails.send(account, recipients, message, key, hosts);
+        if (account.type() == Channel.Type.SES_ACCOUNT) {
+            aws.mail(account, recipients, message, key);
+        } else {
+            mails.send(account, recipients, message, key, hosts);
+        }
+        return SENT;
     }
 
     private Channel stored(String id) {
