@@ -526,6 +526,10 @@ opensearchDashboards:
 # -- Logins for cross-cluster search, by name: `urls`, `tokenSecret` (key `token`), `caSecret` (key `ca.crt`), and the NetworkPolicy `peers` for egress
 remoteClusters: {}
 
+notifications:
+  # -- Logins at mail servers: `host`, `username`, `passwordSecret` (key `password`), and optionally the name of an `account`
+  smtpLogins: []
+
 networkPolicy:
   # -- Create NetworkPolicies. They allow only traffic between the nodes, from clients to the coordinators, and from Prometheus to the metrics
   enabled: true

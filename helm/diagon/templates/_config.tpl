@@ -33,6 +33,9 @@ Arguments: dict root, key (master, coordinator, dataNode), values (of a group, o
 {{- if not $root.Values.security.enabled -}}
 {{- $_ := set $diagon "master-http" (list (printf "http://%s:9300" $masters)) -}}
 {{- end -}}
+{{- if ($root.Values.notifications).smtpLogins -}}
+{{- $_ := set $diagon "notifications" (include "diagon.notifications.config" $root | fromYaml) -}}
+{{- end -}}
 {{- if $root.Values.remoteClusters -}}
 {{- $_ := set $diagon "remote-clusters" (include "diagon.remoteClusters.config" $root | fromYaml) -}}
 {{- end -}}

@@ -23,10 +23,5 @@
 {{- end -}}
 {{- end -}}
 {{- end -}}
-{{- if $sources -}}
-{{- $volume := dict "name" "remote-clusters" "projected" (dict "sources" $sources) -}}
-{{- $mount := dict "name" "remote-clusters" "mountPath" "/etc/diagon-remote-clusters" "readOnly" true -}}
-{{- $_ := set .into "extraVolumes" (append (.into.extraVolumes | default list) $volume) -}}
-{{- $_ := set .into "extraVolumeMounts" (append (.into.extraVolumeMounts | default list) $mount) -}}
-{{- end -}}
+{{- include "diagon.secretFiles" (dict "name" "remote-clusters" "sources" $sources "into" .into) -}}
 {{- end -}}

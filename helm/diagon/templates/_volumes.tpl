@@ -70,3 +70,13 @@ updateStrategy:
 {{- $_ := set $group "extraVolumeMounts" (append ($group.extraVolumeMounts | default list) $mount) -}}
 {{- end -}}
 {{- end -}}
+
+{{/* Adds a projected volume at /etc/diagon-NAME to the values of a role, unless it has no sources. Arguments: dict name, sources, into */}}
+{{- define "diagon.secretFiles" -}}
+{{- if .sources -}}
+{{- $volume := dict "name" .name "projected" (dict "sources" .sources) -}}
+{{- $mount := dict "name" .name "mountPath" (printf "/etc/diagon-%s" .name) "readOnly" true -}}
+{{- $_ := set .into "extraVolumes" (append (.into.extraVolumes | default list) $volume) -}}
+{{- $_ := set .into "extraVolumeMounts" (append (.into.extraVolumeMounts | default list) $mount) -}}
+{{- end -}}
+{{- end -}}

@@ -1,6 +1,7 @@
 {{- $role := dict -}}
 {{- include "diagon.role" (dict "root" . "key" "coordinator" "into" $role) -}}
 {{- include "diagon.remoteClusters.volumes" (dict "root" . "into" $role) -}}
+{{- include "diagon.notifications.volumes" (dict "root" . "into" $role) -}}
 {{- $name := printf "%s-coordinator" (include "diagon.fullname" .) -}}
 apiVersion: apps/v1
 kind: Deployment

@@ -39,6 +39,17 @@ class NodeConfigurationTest {
     }
 
     @Test
+    void coordinatorsHaveThePasswordsOfMailServers() {
+        Render render = Render.with(
+                NEWEST, "notifications: {smtpLogins: [{host: mail, username: me, passwordSecret: mail-login}]}");
+        String coordinator = "search-diagon-coordinator";
+        assertThat(configuration(render, coordinator, "diagon.notifications.smtp-logins"))
+                .asString()
+                .contains("password-file=/etc/diagon-smtp/0");
+        assertThat(render.one("Deployment", coordinator).pod().toString()).contains("/etc/diagon-smtp", "mail-login");
+    }
+
+    @Test
     void onlyCoordinatorsReachARemoteClusterAndHaveItsToken() {
         Render render = Render.with(
                 NEWEST,
