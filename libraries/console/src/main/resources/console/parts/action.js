@@ -14,10 +14,14 @@ export function Action({name, title, tone = '', request, isValid = () => true, o
   function submit(event) {
     event.preventDefault();
     setStatus({isSending: true});
-    [request(inputs)].flat().reduce((before, next) => before.then(() => send(next)), Promise.resolve()).then(() => {
+    const requests = [request(inputs)].flat();
+    requests.reduce((before, next) => before.then(() => send(next)), Promise.resolve()).then(() => {
       setInputs();
       onChange();
-    }, error => setStatus({error}));
+    }, error => {
+      setStatus({error});
+      if (requests.length > 1) onChange(); // the first ones may have passed
+    });
   }
   return html`
     <button class=${tone} onClick=${open}>${name}</button>

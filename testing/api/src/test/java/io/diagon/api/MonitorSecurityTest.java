@@ -109,6 +109,9 @@ class MonitorSecurityTest extends SecureClusterTest {
         assertThat(limited.ok("POST", path + "/_execute?dryrun", "").toString())
                 .contains("sales")
                 .doesNotContain("hidden");
+        assertThat(limited.send("POST", MONITORS + "?id=chosen", TEAMS.formatted(false))
+                        .statusCode())
+                .isEqualTo(403);
         int known = receiver.accepted("ops").size();
 
         limited.ok("PUT", path, TEAMS.formatted(true));
@@ -127,6 +130,22 @@ class MonitorSecurityTest extends SecureClusterTest {
                                 .path("totalAlerts")
                                 .asInt()
                         == 1);
+    }
+
+    @Test
+    void aDelegateCannotBorrowThePermissionsOfItsWorkflow() {
+        String id =
+                limited.ok("POST", MONITORS, TEAMS.formatted(false)).path("_id").asString();
+        String workflows = "/_plugins/_alerting/workflows/";
+        String workflow = workflows
+                + ADMIN.ok("POST", workflows, """
+            {"name": "w", "enabled": false, "schedule": {"period": {"interval": 1, "unit": "DAYS"}},
+             "inputs": [{"composite_input": {"sequence": {"delegates": [{"order": 1,
+               "monitor_id": "%s"}]}}}]}""".formatted(id)).path("_id").asString();
+        assertThat(ADMIN.send("POST", workflow + "/_execute", "").body()).doesNotContain("another user");
+        limited.ok("PUT", MONITORS + "/" + id, TEAMS.formatted(false));
+        assertThat(ADMIN.send("POST", workflow + "/_execute", "").body()).contains("another user");
+        ADMIN.ok("DELETE", workflow, "");
     }
 
     @Test

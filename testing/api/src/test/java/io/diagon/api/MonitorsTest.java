@@ -230,6 +230,12 @@ class MonitorsTest extends SharedClusterTest {
         cluster_metrics_monitor ; {"uri": {"url": "http://localhost:9200/_cat/indices/logs"}} ; \
           "condition": {"script": {"source": "ctx.periodEnd.toEpochMilli() > 0"}} ; \
           ctx.results.0.indices.0.index ; logs
+        cluster_metrics_monitor ; {"uri": {"path": "_cluster/stats"}} ; \
+          "condition": {"script": {"source": "true"}} ; ctx.results.0.nodes.count.data ; 1
+        cluster_metrics_monitor ; {"uri": {"path": "_nodes/stats"}} ; \
+          "condition": {"script": {"source": "ctx.results[0].nodes.size() > 0"}} ; ctx.results.0._nodes.failed ; 0
+        cluster_metrics_monitor ; {"uri": {"path": "_cat/tasks"}} ; \
+          "condition": {"script": {"source": "ctx.results[0].tasks instanceof List"}} ; ctx.trigger.name ; t
         cluster_metrics_monitor ; {"uri": {"path": "_cat/shards", "path_params": "logs"}} ; \
           "condition": {"script": {"source": "ctx.results[0].shards[0].searchQueryTotal != null"}} ; \
           ctx.results.0.shards.0.primaryOrReplica ; p""")

@@ -9,6 +9,7 @@ import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
 import io.diagon.coordinator.http.Revisions;
+import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.util.List;
 import java.util.UUID;
@@ -25,6 +26,7 @@ final class MonitorEndpoint implements RestEndpoint, ResourceType.Owner {
 
     private static final Parameter<Boolean> DELETE_DELEGATES = Parameter.flag("deleteDelegateMonitors");
 
+    private static final Parameter<String> ID = Parameter.text("id");
     private static final Parameter<Void> REFRESH =
             Parameter.withoutEffect("refresh", "A change of a monitor is visible at once.");
 
@@ -43,13 +45,13 @@ final class MonitorEndpoint implements RestEndpoint, ResourceType.Owner {
 
     @Override
     public void register(RestRoutes routes) {
-        routes.post(PATH, Action.PUT_MONITOR, request -> create(request, false), REFRESH);
+        routes.post(PATH, Action.PUT_MONITOR, request -> create(request, false), ID, REFRESH);
         routes.put(
                 PATH + "/{id}", Action.PUT_MONITOR, request -> update(request, false), Revisions.PARAMETERS, REFRESH);
         routes.get(PATH + "/{id}", Action.GET_MONITOR, request -> show(200, monitors.named(request, false)));
         routes.delete(
                 PATH + "/{id}", Action.DELETE_MONITOR, request -> delete(monitors.named(request, false)), REFRESH);
-        routes.post(WORKFLOWS, Action.PUT_WORKFLOW, request -> create(request, true), REFRESH);
+        routes.post(WORKFLOWS, Action.PUT_WORKFLOW, request -> create(request, true), ID, REFRESH);
         routes.put(
                 WORKFLOWS + "/{id}",
                 Action.PUT_WORKFLOW,
@@ -60,9 +62,17 @@ final class MonitorEndpoint implements RestEndpoint, ResourceType.Owner {
         routes.delete(WORKFLOWS + "/{id}", Action.DELETE_WORKFLOW, this::deleteWorkflow, DELETE_DELEGATES, REFRESH);
     }
 
+    /** Only an administrator chooses the id, because a monitor inherits the history of a deleted one. */
     private RestResponse create(RestRequest request, boolean isWorkflow) {
-        StoredMonitor stored =
-                monitors.put(monitors.parse(request, UUID.randomUUID().toString(), null, isWorkflow), request);
+        String random = UUID.randomUUID().toString();
+        String id = request.get(ID, random);
+        if (!id.equals(random) && !request.access().readsEverything()) {
+            throw new SearchException(ErrorCode.FORBIDDEN, "only a user who may read all indices can choose the [id]");
+        }
+        if (!id.matches("[\\w-]{1,255}")) {
+            throw SearchException.invalid("[id] has 1 to 255 letters, digits or [_-]");
+        }
+        StoredMonitor stored = monitors.put(monitors.parse(request, id, null, isWorkflow), request);
         return RestResponse.located(show(201, stored), (isWorkflow ? WORKFLOWS : PATH) + "/" + stored.id());
     }
 
@@ -73,9 +83,9 @@ final class MonitorEndpoint implements RestEndpoint, ResourceType.Owner {
     }
 
     private RestResponse delete(StoredMonitor old) {
-        if (!monitors.workflowsOf(old.id()).isEmpty()) {
-            throw SearchException.invalid(
-                    "the monitor is a delegate of the workflows " + monitors.workflowsOf(old.id()));
+        List<String> workflows = monitors.workflowsOf(old.id());
+        if (!workflows.isEmpty()) {
+            throw SearchException.invalid("the monitor is a delegate of the workflows " + workflows);
         }
         remove(old);
         return RestResponse.json(Revisions.ofDeleted(old.id(), old.revision())::writeTo);

@@ -164,6 +164,9 @@ sealed interface MonitorInput permits MonitorInput.Request, MonitorInput.Delegat
         private static final List<Api> APIS = List.of(
                 new Api("_cluster/health", "/_cluster/health%s", ""),
                 new Api("_cluster/settings", "/_cluster/settings", ""),
+                new Api("_cluster/stats", "/_cluster/stats", ""),
+                new Api("_nodes/stats", "/_nodes/stats", ""),
+                new Api("_cat/tasks", "/_tasks", ""),
                 new Api("_cat/indices", "/_cat/indices%s", "indices"),
                 new Api("_cat/shards", "/_cat/shards%s", "shards"),
                 new Api("_cat/pending_tasks", "/_cluster/pending_tasks", ""),
@@ -203,7 +206,7 @@ sealed interface MonitorInput permits MonitorInput.Request, MonitorInput.Delegat
 
         @Override
         public Map<String, @Nullable Object> read(Reading reading) {
-            Map<String, String> parameters = new HashMap<>(Map.of("format", "json", "h", "*"));
+            Map<String, String> parameters = new HashMap<>(Map.of("format", "json", "h", "*", "group_by", "none"));
             if (!indices.isEmpty()) {
                 parameters.put("index", indices);
             }
@@ -211,6 +214,11 @@ sealed interface MonitorInput permits MonitorInput.Request, MonitorInput.Delegat
                     "GET " + api.route.replace("%s", indices.isEmpty() ? "" : "/{index}"),
                     parameters,
                     ByteString.EMPTY);
+            if (response instanceof Map<?, ?> stats
+                    && stats.get("_nodes") instanceof Map<?, ?> nodes
+                    && !Objects.equals(nodes.get("total"), nodes.get("successful"))) {
+                throw new SearchException(ErrorCode.RECEIVE_TIMEOUT, "the statistics lack a node");
+            }
             if (response instanceof List<?> rows && api.member.equals("shards")) {
                 response = new ArrayList<>(
                         rows.stream().map(row -> renamed((Map<?, ?>) row)).toList());

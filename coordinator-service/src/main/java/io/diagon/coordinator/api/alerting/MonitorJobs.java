@@ -80,12 +80,17 @@ final class MonitorJobs implements JobKind {
     public Optional<Timing> timing(Resource definition, JobState state) {
         StoredMonitor stored = StoredMonitor.of(definition);
         Monitor monitor = stored.monitor();
+        List<Monitor> parts = new ArrayList<>(List.of(monitor));
+        if (monitor.input() instanceof MonitorInput.Delegates(List<String> ids)) {
+            ids.forEach(id -> monitors.find(id).ifPresent(delegate -> parts.add(delegate.monitor())));
+        }
         return monitor.isEnabled()
                 ? Optional.of(new Timing(
                         stored.schedule(),
                         stored.sinceMillis(),
-                        monitor.delayMillis(),
-                        monitor.input() instanceof MonitorInput.Search,
+                        parts.stream().mapToLong(Monitor::delayMillis).max().orElseThrow(),
+                        parts.stream()
+                                .allMatch(part -> part.isWorkflow() || part.input() instanceof MonitorInput.Search),
                         MonitorRun.progressOf(state).getScansMap().values().stream()
                                         .anyMatch(ScanProgress::getIsBehind)
                                 && !isFull(state)))
@@ -137,6 +142,13 @@ final class MonitorJobs implements JobKind {
                         Map<String, @Nullable Object> triggered = new LinkedHashMap<>();
                         for (String id : ids) {
                             StoredMonitor delegate = monitors.delegate(id, access);
+                            // Otherwise its editor could run any query with the permissions of the workflow.
+                            if (!delegate.editor().equals(stored.editor())
+                                    && delegate.editMillis() > stored.editMillis()) {
+                                throw SearchException.invalid(
+                                        "another user has changed a delegate, so store the workflow again [" + id
+                                                + "]");
+                            }
                             Evaluation own = read(delegate, state, period, access, memory, lookBack);
                             findings.addAll(own.findings());
                             triggered.put(id, hasTriggered(delegate, own, period));
@@ -175,10 +187,7 @@ final class MonitorJobs implements JobKind {
         caller.access().require(Action.SEARCH);
         try (DocumentScan scan = new DocumentScan(searches, input, caller, false)) {
             return scan.scan(
-                    before == null ? scan.start(lookBack) : before,
-                    stored.monitor().json().required("last_update_time").asLong(),
-                    readsSources,
-                    cluster);
+                    before == null ? scan.start(lookBack) : before, stored.editMillis(), readsSources, cluster);
         } catch (SearchPhaseException failed) {
             throw failed.ofFirstShard();
         }

@@ -81,11 +81,14 @@ final class Monitors {
         return AlertingSettings.FILTERS_MONITORS.in(commands.state().settings());
     }
 
+    Optional<StoredMonitor> find(String id) {
+        return Optional.ofNullable(commands.state().objects().value(StoredMonitor.KIND, id, Resource.class))
+                .map(StoredMonitor::of);
+    }
+
     /** Fails with {@code RESOURCE_NOT_FOUND} if the monitor is missing or hidden. */
     StoredMonitor get(String id, Access access) {
-        return Optional.ofNullable(commands.state().objects().value(StoredMonitor.KIND, id, Resource.class))
-                .map(StoredMonitor::of)
-                .filter(stored -> !isFiltered() || access.sharesBackendRole(stored.backendRoles()))
+        return find(id).filter(stored -> !isFiltered() || access.sharesBackendRole(stored.backendRoles()))
                 .orElseThrow(() -> new SearchException(ErrorCode.RESOURCE_NOT_FOUND, "Monitor not found [" + id + "]"));
     }
 

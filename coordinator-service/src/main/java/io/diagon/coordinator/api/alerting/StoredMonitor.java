@@ -86,6 +86,10 @@ record StoredMonitor(
         return resource.getRevision();
     }
 
+    long editMillis() {
+        return monitor.json().required("last_update_time").asLong();
+    }
+
     String job() {
         return JobKind.jobOf(KIND, id());
     }

@@ -13,7 +13,6 @@ import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.node.RefreshPolicy;
 import io.diagon.protocol.write.GetResponse;
 import io.diagon.protocol.write.WriteOperation;
-import io.diagon.protocol.write.WriteResult;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -146,13 +145,15 @@ final class StoredSearches {
 
     /** Returns false after a conflict. */
     private boolean write(WriteOperation.Builder operation) {
-        WriteResult result = documents
-                .write(SystemIndex.SEARCHES, List.of(operation.build()), RefreshPolicy.NONE)
-                .getFirst();
-        if (result.hasFailure() && result.getFailure().getCode() != ErrorCode.VERSION_CONFLICT.number()) {
-            throw new SearchException(result.getFailure());
+        try {
+            documents.write(SystemIndex.SEARCHES, operation, RefreshPolicy.NONE);
+            return true;
+        } catch (SearchException failure) {
+            if (failure.code() != ErrorCode.VERSION_CONFLICT) {
+                throw failure;
+            }
+            return false;
         }
-        return !result.hasFailure();
     }
 
     /** The result is a text, because it may be deeper than a document may be. */
