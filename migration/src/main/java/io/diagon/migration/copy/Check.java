@@ -7,10 +7,12 @@ import io.diagon.migration.destination.TargetIndex;
 import io.diagon.migration.metadata.Catalog;
 import io.diagon.migration.metadata.Definition;
 import io.diagon.migration.metadata.Finding;
+import io.diagon.migration.metadata.JobDefinitions;
 import io.diagon.migration.metadata.Kind;
 import io.diagon.migration.metadata.OldIndex;
 import io.diagon.migration.metadata.Report;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -32,6 +34,12 @@ public final class Check {
         if (target != null) {
             copyTemplates(target);
         }
+        // The trial must send no message to a real receiver.
+        trial.diagon()
+                .call(
+                        "PUT",
+                        "/_cluster/settings",
+                        Map.of("persistent", Map.of("plugins.scheduled_jobs.enabled", false)));
         Installer.inOrder(catalog, this::offer, this::offer, report);
     }
 
@@ -51,6 +59,10 @@ public final class Check {
         Finding finding = trial.exists(definition.kind(), definition.name()) ? kept : trial.put(definition);
         if (definition.kind() == Kind.SCRIPT && !finding.isBlocking()) {
             finding = findCompileError(definition).orElse(finding);
+        }
+        if (!finding.isBlocking() && definition.changes().contains(JobDefinitions.DISABLED)) {
+            Finding enabled = trial.enable(definition.kind(), definition.name());
+            finding = enabled.isBlocking() ? enabled : finding;
         }
         return target != null && new Installer(target).exists(definition.kind(), definition.name())
                 ? new Installer(target).keep(definition)

@@ -113,15 +113,12 @@ public record Installer(RemoteCluster diagon) {
             return Finding.blocks(
                     kind, definition.name(), "the API hides its password. --users reads the hash from a file");
         }
-        if (kind == Kind.POLICY) {
+        if (kind == Kind.POLICY || kind.hasTarget()) {
             delete(kind, definition.name());
         }
         List<String> changes = new ArrayList<>(definition.changes());
         while (true) {
-            Response response = diagon.send(
-                    "PUT",
-                    kind.path(definition.name()) + (kind == Kind.INDEX ? "?wait_for_active_shards=0" : ""),
-                    body);
+            Response response = store(kind, definition.name(), body);
             if (response.isOk()) {
                 return Finding.accepted(kind, definition.name(), changes);
             }
@@ -137,6 +134,35 @@ public record Installer(RemoteCluster diagon) {
             settings.asObject().remove(refused.get());
             changes.add("drops " + refused.get() + ", because Diagon refuses it");
         }
+    }
+
+    private Response store(Kind kind, String name, ObjectNode body) {
+        return switch (kind) {
+            case CHANNEL, MONITOR, WORKFLOW -> {
+                if (exists(kind, name)) {
+                    yield diagon.send("PUT", kind.path(name), body);
+                }
+                yield kind == Kind.CHANNEL
+                        ? diagon.send("POST", kind.path(), body.put("config_id", name))
+                        : diagon.send("POST", kind.path() + "?id=" + RemoteCluster.escape(name), body);
+            }
+            case INDEX -> diagon.send("PUT", kind.path(name) + "?wait_for_active_shards=0", body);
+            default -> diagon.send("PUT", kind.path(name), body);
+        };
+    }
+
+    /** Enables a job as Diagon has it now. Only this checks the query of a monitor. */
+    public Finding enable(Kind kind, String name) {
+        Response response = kind.hasTarget()
+                ? diagon.send("POST", kind.path(name) + "/_start", null)
+                : diagon.send("GET", kind.path(name), null);
+        if (response.isOk() && !kind.hasTarget()) {
+            ObjectNode job = response.json().path(kind.toString()).asObject();
+            response = diagon.send("PUT", kind.path(name), job.put("enabled", true));
+        }
+        return response.isOk()
+                ? Finding.accepted(kind, name, List.of())
+                : Finding.blocks(kind, name, response.reason());
     }
 
     /** Succeeds if the thing is missing. */

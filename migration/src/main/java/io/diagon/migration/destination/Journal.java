@@ -103,6 +103,16 @@ public final class Journal implements AutoCloseable {
         append(List.of(prefix));
     }
 
+    /** Removes all keys without the prefix in one atomic change, and blocks until it is on disk. */
+    public synchronized void retainAll(String prefix) {
+        entries.keySet().removeIf(key -> !key.startsWith(prefix));
+        try {
+            compact();
+        } catch (IOException failure) {
+            throw new UncheckedIOException(failure);
+        }
+    }
+
     private synchronized void append(List<Object> change) {
         String line = Response.JSON.writeValueAsString(change);
         try {

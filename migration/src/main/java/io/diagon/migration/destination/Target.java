@@ -5,6 +5,7 @@ import io.diagon.client.Response;
 import io.diagon.migration.metadata.Catalog;
 import io.diagon.migration.metadata.Definition;
 import io.diagon.migration.metadata.Finding;
+import io.diagon.migration.metadata.JobDefinitions;
 import io.diagon.migration.metadata.Kind;
 import io.diagon.migration.metadata.MigrationFailure;
 import io.diagon.migration.metadata.OldIndex;
@@ -12,6 +13,7 @@ import io.diagon.migration.metadata.Report;
 import io.diagon.migration.metadata.Selection;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +27,7 @@ import tools.jackson.databind.node.ArrayNode;
 public record Target(RemoteCluster diagon, Journal journal) {
     private static final String SELECTION = "selection";
     private static final String POLICIES = "plugins.index_state_management.enabled";
+    private static final String WAITING = "waiting-jobs/";
     private static final String PAUSED = "paused-policies";
 
     /** Returns a handle and sends no request. The index need not exist. */
@@ -56,12 +59,26 @@ public record Target(RemoteCluster diagon, Journal journal) {
      */
     public void install(Catalog catalog, Function<OldIndex, Finding> begin, Report report) {
         Installer.inOrder(catalog, definition -> install(catalog.cluster(), definition), begin, report);
+        setWaiting(
+                WAITING + catalog.cluster() + "/",
+                report.stream()
+                        .filter(job -> job.reason().equals(JobDefinitions.DISABLED))
+                        .toList());
     }
 
     private Finding install(String cluster, Definition definition) {
         Installer installer = new Installer(diagon);
+        String results = definition.target();
+        if (!results.isEmpty() && indices().contains(index(results)) && installer.exists(Kind.INDEX, results)) {
+            return Finding.blocks(
+                    definition.kind(),
+                    definition.name(),
+                    "an earlier copy has its target. Delete that index in Diagon [" + results + "]");
+        }
         String key = definitionKey(cluster, definition.kind()) + RemoteCluster.escape(definition.name()) + "/";
-        String fingerprint = Definition.fingerprint(definition.body());
+        // The body of a job does not tell whether the old cluster runs it.
+        boolean isRunning = definition.changes().contains(JobDefinitions.DISABLED);
+        String fingerprint = Definition.fingerprint(definition.body()) + (isRunning ? "+" : "");
         JsonNode installed = journal.get(key);
         if (installed.path(0).asString("").equals(fingerprint)) {
             return Response.JSON.treeToValue(installed.path(1), Finding.class);
@@ -80,10 +97,47 @@ public record Target(RemoteCluster diagon, Journal journal) {
         return "definition/" + cluster + "/" + kind + "/";
     }
 
+    /** Whether {@link #enableJobs} has work. */
+    public boolean hasWaitingJobs() {
+        return !journal.keys(WAITING).isEmpty();
+    }
+
+    /** Enables each job that the migration has disabled, once. */
+    public void enableJobs(Selection selection, Report report) {
+        for (String cluster : journal.keys(WAITING)) {
+            List<Finding> left = new ArrayList<>();
+            for (Finding job : Response.JSON.treeToValue(journal.get(WAITING + cluster), Finding[].class)) {
+                Finding finding = selection
+                        .skips(job.kind(), job.name())
+                        .map(why -> Finding.skipped(job.kind(), job.name(), why))
+                        .orElseGet(() -> new Installer(diagon).enable(job.kind(), job.name()));
+                if (finding.verdict() != Finding.Verdict.WORKS) {
+                    left.add(job);
+                }
+                report.add(finding);
+            }
+            setWaiting(WAITING + cluster, left);
+        }
+    }
+
+    private void setWaiting(String key, List<Finding> jobs) {
+        if (jobs.isEmpty() && !journal.get(key).isMissingNode()) {
+            journal.removeAll(key);
+        } else if (!jobs.isEmpty() && !journal.get(key).equals(Response.JSON.valueToTree(jobs))) {
+            journal.put(key, jobs);
+        }
+    }
+
+    /** Forgets all of the migration but the jobs that wait. */
+    public void forget() {
+        journal.retainAll(WAITING);
+    }
+
     /** Deletes the installed definitions that the old cluster no longer has. A kind that could not be listed stays. */
     public void deleteOthers(Catalog all) {
         for (Kind kind : List.of(Kind.values()).reversed()) {
-            if (all.findings().stream().anyMatch(finding -> finding.kind() == kind && finding.isBlocking())) {
+            Kind listed = kind == Kind.WORKFLOW ? Kind.MONITOR : kind; // one request lists both
+            if (all.findings().stream().anyMatch(finding -> finding.kind() == listed && finding.isBlocking())) {
                 continue;
             }
             for (String key : journal.keys(definitionKey(all.cluster(), kind))) {

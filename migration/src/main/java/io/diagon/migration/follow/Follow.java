@@ -131,8 +131,11 @@ public final class Follow {
                 copy -> copy.restartPolicy(policies.getOrDefault(copy.name(), MissingNode.getInstance())));
         target.resumePolicies();
         Objects.requireNonNull(ledger).delete();
-        target.journal().removeAll("");
+        target.forget();
         System.out.println("The migration is finished. Send your applications to Diagon.");
+        if (target.hasWaitingJobs()) {
+            System.out.println("Then start their monitors and other jobs with diagon migrate enable.");
+        }
         return round.differences.isEmpty();
     }
 

@@ -29,6 +29,12 @@ public record Catalog(String cluster, List<Definition> definitions, List<OldInde
                         wantedIndices.add(index);
                     });
         }
+        for (Definition each : List.copyOf(wanted)) {
+            JobDefinitions.findCopiedTarget(each, wantedIndices).ifPresent(finding -> {
+                report.add(finding);
+                wanted.remove(each);
+            });
+        }
         for (Finding finding : findings) {
             report.add(selection
                     .skips(finding.kind(), finding.name())

@@ -17,6 +17,13 @@ public record Definition(Kind kind, String name, ObjectNode body, List<String> c
         this(kind, name, body.asObject(), List.of());
     }
 
+    /** The index into which a transform or a rollup writes; empty for the other kinds. */
+    public String target() {
+        return kind.hasTarget()
+                ? body.path(kind.toString()).path("target_index").asString("")
+                : "";
+    }
+
     /** The index settings within a body; a missing node if it has none. */
     public static JsonNode settingsOf(JsonNode body) {
         return (body.has("template") ? body.path("template") : body).path("settings");

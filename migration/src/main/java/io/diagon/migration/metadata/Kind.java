@@ -15,7 +15,12 @@ public enum Kind {
     COMPONENT_TEMPLATE("/_component_template/"),
     INDEX_TEMPLATE("/_index_template/"),
     TEMPLATE("/_template/"),
+    CHANNEL("/_plugins/_notifications/configs/"),
     POLICY("/_plugins/_ism/policies/"),
+    MONITOR("/_plugins/_alerting/monitors/"),
+    WORKFLOW("/_plugins/_alerting/workflows/"),
+    TRANSFORM("/_plugins/_transform/"),
+    ROLLUP("/_plugins/_rollup/jobs/"),
     ACTION_GROUP("/_plugins/_security/api/actiongroups/"),
     TENANT("/_plugins/_security/api/tenants/"),
     ROLE("/_plugins/_security/api/roles/"),
@@ -33,6 +38,16 @@ public enum Kind {
     /** The REST path of the thing with this name. It escapes the name. */
     public String path(String name) {
         return path + RemoteCluster.escape(name);
+    }
+
+    /** The REST path of all things of this kind. */
+    public String path() {
+        return path.replaceFirst("/$", "");
+    }
+
+    /** Whether it is a job that writes into a {@code target_index}. Its body has one member, named as the kind. */
+    public boolean hasTarget() {
+        return this == TRANSFORM || this == ROLLUP;
     }
 
     /** Whether the API of the security plugin manages this kind. */

@@ -54,6 +54,7 @@ public final class LiveCatalog {
                 }
             });
         }
+        definitions.addAll(JobDefinitions.read(plugins));
         definitions.addAll(SecurityDefinitions.read(plugins, selection.usersFile()));
         List<OldIndex> indices = new ArrayList<>();
         metadata.path("indices")

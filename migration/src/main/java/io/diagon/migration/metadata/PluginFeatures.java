@@ -26,7 +26,7 @@ public final class PluginFeatures {
 
     private static final String HITS = "/hits/total/value";
     private static final List<Feature> MISSING = List.of(
-            new Feature("monitors", "/_plugins/_alerting/monitors/_search", HITS, ".opendistro-alerting-config"),
+            new Feature("destinations", "/_plugins/_alerting/destinations", "/totalDestinations", ""),
             new Feature(
                     "anomaly-detectors",
                     "/_plugins/_anomaly_detection/detectors/_search",
@@ -34,20 +34,10 @@ public final class PluginFeatures {
                     ".opendistro-anomaly-detectors"),
             new Feature("models", "/_plugins/_ml/models/_search", HITS, ".plugins-ml-model"),
             new Feature(
-                    "notifications",
-                    "/_plugins/_notifications/configs",
-                    "/total_hits",
-                    ".opensearch-notifications-config"),
-            new Feature("rollups", "/_plugins/_rollup/jobs", "/total_rollups", ""),
-            new Feature("transforms", "/_plugins/_transform", "/total_transforms", ""),
-            new Feature(
                     "cross-cluster-replication", "/_plugins/_replication/follower_stats", "/num_syncing_indices", ""),
             new Feature("remote-clusters", "/_remote/info", "", ""),
             new Feature("security-analytics", "", "", ".opensearch-sap-detectors-config"),
             new Feature("watches", "", "", ".watches"));
-
-    /** Diagon has these features, but no command copies their objects. */
-    private static final Set<String> NOT_COPIED = Set.of("monitors", "notifications", "rollups", "transforms");
 
     private static final Set<String> MISSING_LOGINS = Set.of("kerberos", "proxy");
 
@@ -78,10 +68,7 @@ public final class PluginFeatures {
     }
 
     private static Finding lacks(String feature, String use) {
-        String reason = NOT_COPIED.contains(feature)
-                ? "create these in Diagon by hand. The old cluster "
-                : "Diagon lacks this feature, and the old cluster ";
-        return Finding.blocks(Kind.FEATURE, feature, reason + use);
+        return Finding.blocks(Kind.FEATURE, feature, "Diagon lacks this feature, and the old cluster " + use);
     }
 
     private static void findLogins(PluginApi plugins) {

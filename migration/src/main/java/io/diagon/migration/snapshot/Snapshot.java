@@ -74,7 +74,7 @@ public final class Snapshot {
         return Optional.ofNullable(indices.get(name));
     }
 
-    /** Has the indices sorted by name, but no policies or security definitions. It reads no further blobs. */
+    /** Has the indices sorted by name, but no policies, jobs or security definitions. It reads no further blobs. */
     public Catalog catalog() {
         List<Finding> findings = new ArrayList<>();
         if (global.uuid().isEmpty()) {
@@ -83,7 +83,15 @@ public final class Snapshot {
                     "global-state",
                     "the snapshot has no templates, pipelines and scripts. --from reads them"));
         }
-        Map.of(".opendistro-ism-config", Kind.POLICY, ".opendistro_security", Kind.ROLE)
+        Map.of(
+                        ".opendistro-ism-config",
+                        Kind.POLICY,
+                        ".opensearch-notifications-config",
+                        Kind.CHANNEL,
+                        ".opendistro-alerting-config",
+                        Kind.MONITOR,
+                        ".opendistro_security",
+                        Kind.ROLE)
                 .forEach((index, kind) -> {
                     if (indices.containsKey(index)) {
                         findings.add(Finding.skipped(

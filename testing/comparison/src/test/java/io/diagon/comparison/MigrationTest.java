@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -38,7 +39,37 @@ class MigrationTest extends MigrationCases {
                 {".ds-logs-000002": {"policy_id": "ages", "state": {"name": "warm", "start_time": 5000}},
              ".ds-logs-000003": {"policy_id": "ages", "policy_seq_no": 3},
              ".ds-logs-000004": {"policy_id": "ages", "policy_completed": true}, "total_managed_indices": 3}""",
-            "/_plugins/_alerting/monitors/_search", "{\"hits\": {\"total\": {\"value\": 2}}}");
+            "/_plugins/_anomaly_detection/detectors/_search", "{\"hits\": {\"total\": {\"value\": 2}}}");
+
+    /** The channel comes before its account, and the workflow before its monitor. */
+    private static final Map<String, String> JOBS = Map.of(
+            "/_plugins/_notifications/configs", """
+                {"total_hits": 2, "config_list": [
+                  {"config_id": "ops", "created_time_ms": 1, "config": {"name": "ops", "config_type": "email",
+                   "is_enabled": true, "email": {"email_account_id": "smtp", "email_group_id_list": [],
+                   "recipient_list": [{"recipient": "a@example.com"}]}}},
+                  {"config_id": "smtp", "config": {"name": "smtp", "config_type": "smtp_account", "smtp_account":
+                   {"host": "mail", "port": 25, "method": "none", "from_address": "b@example.com"}}}]}""",
+            "/_plugins/_alerting/monitors/_search", """
+                {"hits": {"total": {"value": 2}, "hits": [
+                  {"_id": "flow", "_source": {"workflow": {"name": "flow", "workflow_type": "composite",
+                   "enabled": false, "schedule": {"period": {"interval": 1, "unit": "DAYS"}}, "inputs":
+                   [{"composite_input": {"sequence": {"delegates": [{"order": 1, "monitor_id": "M-1"}]}}}]}}},
+                  {"_id": "M-1", "_source": {"type": "monitor", "schema_version": 8, "name": "errors",
+                   "enabled": true, "enabled_time": 1, "schedule": {"period": {"interval": 1, "unit": "DAYS"}},
+                   "inputs": [{"search": {"indices": ["sales"], "query": {"query": {"match_all": {}}}}}],
+                   "triggers": [], "owner": "alerting"}}]}}""",
+            "/_plugins/_transform", """
+                {"total_transforms": 1, "transforms": [{"_id": "sums", "_seq_no": 3, "transform": {
+                  "transform_id": "sums", "metadata_id": "x", "enabled": true, "continuous": true, "page_size": 9,
+                  "schedule": {"interval": {"period": 1, "unit": "Days", "start_time": 1}},
+                  "source_index": "sales", "target_index": "sales-sums",
+                  "groups": [{"terms": {"source_field": "n", "target_field": "n"}}]}}]}""",
+            "/_plugins/_rollup/jobs", """
+                {"total_rollups": 1, "rollups": [{"_id": "days", "rollup": {"enabled": false, "page_size": 9,
+                  "schedule": {"interval": {"period": 1, "unit": "Days", "start_time": 1, "schedule_delay": 0}},
+                  "source_index": "sales", "target_index": "days", "delay": 0, "metrics": [],
+                  "dimensions": [{"date_histogram": {"source_field": "day", "fixed_interval": "1d"}}]}}]}""");
 
     @Override
     RestClient startOld(LocalCluster cluster) {
@@ -89,7 +120,7 @@ class MigrationTest extends MigrationCases {
         try (Relay relay = withPlugins(PLUGINS, text -> text)) {
             assertThat(MigrateProcess.run(
                             0, home, "copy", "--from", relay.url(), "--to", diagon.base(), "--index", "logs"))
-                    .contains("monitors", "an older version");
+                    .contains("anomaly-detectors", "an older version");
         }
         assertEqualDocuments(List.of("logs"));
         for (String path : List.of(
@@ -108,6 +139,34 @@ class MigrationTest extends MigrationCases {
                 .isOne();
         assertThat(diagon.post("/logs/_rollover", "").path("new_index").asString())
                 .isEqualTo(".ds-logs-000005");
+    }
+
+    @Test
+    void jobsKeepTheirIdsAndRunOnlyAfterTheSwitch() throws Exception {
+        old.put("/sales/_doc/1?refresh", "{\"n\": 1, \"day\": \"2026-01-01\"}");
+        old.put("/sales-sums/_doc/other?refresh", "{\"n\": 1}");
+        try (Relay relay = withPlugins(JOBS, text -> text)) {
+            assertThat(MigrateProcess.run(
+                            1, home, "copy", "--from", relay.url(), "--to", diagon.base(), "--index", "sales*"))
+                    .containsPattern("blocks +transform +sums: .*index:sales-sums");
+
+            MigrateProcess.run(0, home, "copy", "--from", relay.url(), "--to", diagon.base(), "--index", "sales");
+            MigrateProcess.run(0, home, "follow", "--finish", "--from", relay.url(), "--to", diagon.base());
+        }
+        List<String> jobs =
+                List.of("_alerting/monitors/M-1", "_alerting/workflows/flow", "_transform/sums", "_rollup/jobs/days");
+        Function<String, Boolean> isEnabled =
+                job -> diagon.get("/_plugins/" + job).findValue("enabled").asBoolean();
+        assertThat(jobs).map(isEnabled).containsOnly(false);
+        diagon.get("/_plugins/_notifications/configs/ops");
+
+        MigrateProcess.run(0, home, "enable", "--to", diagon.base());
+
+        assertThat(jobs).map(isEnabled).containsExactly(true, false, true, false);
+        Poll.until(
+                "the transform has run",
+                () -> diagon.send("GET", "/sales-sums/_count", "").text().contains("\"count\":1,"));
+        old.ok("DELETE", "/sales*", "");
     }
 
     @Tag("full")
@@ -149,6 +208,7 @@ class MigrationTest extends MigrationCases {
         old.put("/bad-name", "");
         diagon.put("/_index_template/streams", "{\"index_patterns\": [\"bad-name\"], \"data_stream\": {}}");
         Map<String, String> responses = new HashMap<>(PLUGINS);
+        JOBS.forEach((path, response) -> responses.put(path, response.replace("match_all", "match_some")));
         responses.put("/_plugins/_security/api/roles", """
             {"reader": {"reserved": false, "hidden": false, "static": false, "cluster_permissions": [], \
             "tenant_permissions": [],
@@ -173,7 +233,9 @@ class MigrationTest extends MigrationCases {
                             "bad-*,odd",
                             "--users",
                             users))
-                    .containsPattern("blocks +feature +monitors")
+                    .containsPattern("blocks +feature +anomaly-detectors")
+                    .containsPattern("changed +transform +sums")
+                    .containsPattern("blocks +monitor +M-1: .*match_some")
                     .containsPattern("blocks +index +bad-source: _source is disabled")
                     .containsPattern("blocks +index +bad-fields: .*secret")
                     .containsPattern("blocks +index +bad-analyzer: .*ik_max_word")

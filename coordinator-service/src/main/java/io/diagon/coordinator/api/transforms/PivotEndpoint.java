@@ -157,7 +157,7 @@ final class PivotEndpoint implements RestEndpoint, ResourceType.Owner {
                         .isSameAs(job.pivot().json().without(mutable))) {
             throw SearchException.invalid("the indices, the query, the groups and the metrics of a job cannot change");
         }
-        check(job, old == null, request);
+        check(job, old == null && job.isEnabled(), request);
         long now = services.clock().millis();
         long since = old != null && old.job().isEnabled() ? old.job().enabledMillis() : now;
         job = withStartTime(job, now)
@@ -181,8 +181,8 @@ final class PivotEndpoint implements RestEndpoint, ResourceType.Owner {
                 : job;
     }
 
-    /** As in OpenSearch, only a new transform needs its sources and their fields now. */
-    private GroupSearch check(PivotJob job, boolean isNew, RestRequest request) {
+    /** @param needsSources whether a transform needs its sources and their fields now */
+    private GroupSearch check(PivotJob job, boolean needsSources, RestRequest request) {
         Pivot pivot = job.pivot();
         Access access = request.access().to(Action.SEARCH);
         access.require(Action.SEARCH);
@@ -193,7 +193,7 @@ final class PivotEndpoint implements RestEndpoint, ResourceType.Owner {
                 NewDocuments.OPTIONS.withIndices(IndexParameters.AVAILABLE));
         SearchRequest parsed = search.of(List.of(pivot.query()), pivot.metrics(), ByteString.EMPTY);
         PivotRun.checkTarget(pivot, parsed.targets(), access, commands.state());
-        if (isNew && pivot instanceof Transform) {
+        if (needsSources && pivot instanceof Transform) {
             if (parsed.targets().isEmpty()) {
                 throw SearchException.invalid("no index matches [source_index] [" + pivot.source() + "]");
             }
