@@ -27,6 +27,7 @@ import picocli.CommandLine.Option;
             Status.class,
             Stop.class,
             SendRequest.class,
+            Receive.class,
             Export.class,
             Migrate.class,
             Upgrade.class,
