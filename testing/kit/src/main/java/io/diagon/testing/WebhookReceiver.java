@@ -5,14 +5,13 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.ToIntFunction;
 
-/** An HTTP server on the loopback interface that keeps all requests. Thread-safe. */
+/** An HTTP server that keeps all requests. By default it listens on the loopback interface. Thread-safe. */
 public final class WebhookReceiver implements AutoCloseable {
     /** The body of the cluster settings that lets channels call it. */
     public static final String ALLOW = """
@@ -31,8 +30,12 @@ public final class WebhookReceiver implements AutoCloseable {
     }
 
     public WebhookReceiver() {
+        this("127.0.0.1");
+    }
+
+    public WebhookReceiver(String address) {
         try {
-            server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+            server = HttpServer.create(new InetSocketAddress(address, 0), 0);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -68,7 +71,8 @@ public final class WebhookReceiver implements AutoCloseable {
 
     /** The URL of the path with this name. */
     public String url(String name) {
-        return "http://127.0.0.1:" + server.getAddress().getPort() + "/" + name;
+        return "http://" + server.getAddress().getHostString() + ":"
+                + server.getAddress().getPort() + "/" + name;
     }
 
     /** The requests to the path with this name, oldest first. */
