@@ -9,11 +9,11 @@ const TYPES = {email: 'Mail', slack: 'Slack', microsoft_teams: 'Microsoft Teams'
 /** Its value has a channel_list. */
 export const useChannels = version => useResponse(may(`GET /${NOTIFICATIONS}/channels`) && get(`${NOTIFICATIONS}/channels`), version);
 
-/** A new mail server gets its id from its host, because the channel names it. */
+/** A new mail server gets its id from its values, because the channel names it. So a corrected one has another id. */
 function creation({name = '', type = 'email', url = '', to = '', from = '', host = '', port, method = 'start_tls'}, account) {
   const config = (kind, details, id) => post(`${NOTIFICATIONS}/configs`, {config_id: id, config: {name: id ?? name, config_type: kind, [kind]: details}});
   if (type !== 'email') return config(type, {url});
-  const id = account || host.toLowerCase().replace(/[^a-z0-9]+/g, '_');
+  const id = account || [host, port || 587, method, from].join().toLowerCase().replace(/[^a-z0-9]+/g, '_');
   const channel = config('email', {email_account_id: id, recipient_list: to.split(/[\s,]+/).filter(Boolean).map(recipient => ({recipient}))});
   return account ? channel : [config('smtp_account', {host, port: Number(port || 587), method, from_address: from}, id), channel];
 }
@@ -67,6 +67,9 @@ export function Channels({version, onChange}) {
             <td>${TYPES[type] ?? type}</td>
             <td class="number">
               ${may(`POST /${NOTIFICATIONS}/feature/test/{id}`) && html`<button aria-live="polite" onClick=${() => test(id)}>${tested.id === id ? tested.text : 'Send a test'}</button>`}
+              ${may(`DELETE /${NOTIFICATIONS}/configs/{id}`) && html`
+                <${Action} name="Delete" title="Delete ${name}" tone="danger" onChange=${onChange}
+                  request=${() => ({method: 'DELETE', path: `${NOTIFICATIONS}/configs/${encodeURIComponent(id)}`})} />`}
             </td>
           </tr>`)}
       <//>

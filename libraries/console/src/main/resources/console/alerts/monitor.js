@@ -21,7 +21,7 @@ function monitorOf(search, {name, threshold, minutes = MINUTES[0], channel}) {
   const action = {
     name: 'Notify', destination_id: channel, notify_on: ['ACTIVE', 'COMPLETED'], throttle_enabled: true, throttle: {value: 1, unit: 'HOURS'},
     subject_template: {source: '{{ctx.alert.state}}: {{ctx.monitor.name}}'},
-    message_template: {source: '{{ctx.results.0.hits.total.value}} hits between {{ctx.periodStart}} and {{ctx.periodEnd}}. {{ctx.error}}'},
+    message_template: {source: '{{ctx.results.0.hits.total.value}} hits between {{ctx.periodStart}} and {{ctx.periodEnd}} in {{ctx.monitor.inputs.0.search.indices.0}}. {{ctx.error}}'},
   };
   const limit = Math.floor(Number(threshold) || 0);
   return {

@@ -115,7 +115,7 @@ class ChannelsTest extends SharedClusterTest {
         create("mail", "email", mail.formatted("plain"));
         create("downgraded", "email", mail.formatted("secure"));
 
-        assertThat(rest.send("POST", TEST + "downgraded", "").status()).isEqualTo(500);
+        assertThat(rest.send("POST", TEST + "downgraded", "").text()).contains("does not offer STARTTLS");
         rest.post(TEST + "mail", "");
 
         assertThat(MAIL.getReceivedMessages()).hasSize(2);

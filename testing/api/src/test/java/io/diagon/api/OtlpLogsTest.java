@@ -72,6 +72,10 @@ class OtlpLogsTest extends SharedClusterTest {
              "traceId": "5b8efff798038103d269b633813fc60c", "spanId": "eee19b7ec3c1b174"}"""));
         assertThat(rest.send("POST", "/v1/logs", "{\"resourceLogs\": 1}").status())
                 .isEqualTo(400);
+        assertThat(rest.send("POST", "/UPPER/v1/logs", body).status()).isEqualTo(400);
+        assertThat(rest.send("POST", "/strict/v1/logs", body.replace("eee19b7ec3c1b174", "zz"))
+                        .status())
+                .isEqualTo(400);
         rest.put("/strict/_settings", "{\"index.blocks.write\": true}");
         assertThat(rest.send("POST", "/strict/v1/logs", body).status()).isEqualTo(403);
     }

@@ -204,7 +204,7 @@ class MigrationTest extends MigrationCases {
                 "/bad-analyzer",
                 "{\"mappings\": {\"properties\": {\"t\": {\"type\": \"text\", \"analyzer\": \"lithuanian\"}}}}");
         old.put("/bad-setting", "{\"settings\": {\"max_adjacency_matrix_filters\": 2000}}");
-        old.put("/_scripts/bad-script", "{\"script\": {\"lang\": \"painless\", \"source\": \"new Formatter()\"}}");
+        old.put("/_scripts/bad-script", "{\"script\": {\"lang\": \"painless\", \"source\": \"new NoSuchClass()\"}}");
         old.put("/bad-name", "");
         diagon.put("/_index_template/streams", "{\"index_patterns\": [\"bad-name\"], \"data_stream\": {}}");
         Map<String, String> responses = new HashMap<>(PLUGINS);

@@ -107,7 +107,8 @@ record Trigger(
     }
 
     private static Condition ofScript(Json json, Kind kind) {
-        json.allowOnly("trigger", "condition");
+        // Dashboards sends the last two from its form, and OpenSearch gives them no meaning.
+        json.allowOnly("trigger", "condition", "min_time_between_executions", "rolling_window_size");
         Json condition = json.required("condition");
         if (kind == Kind.BUCKET_LEVEL_TRIGGER) {
             return BucketCondition.parse(condition);

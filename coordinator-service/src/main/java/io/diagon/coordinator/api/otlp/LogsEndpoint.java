@@ -106,10 +106,9 @@ final class LogsEndpoint implements RestEndpoint {
         MemoryAccount memory = request.memory().inSteps();
         memory.add((long) HEAP_FACTOR * request.body().size(), "<log_records>");
         List<BulkExecutor.BulkItem> items = new ArrayList<>();
-        // OTLP has hexadecimal ids where the JSON of protobuf has base64. Their digits are valid base64 too.
-        Function<ByteString, String> ids = isProtobuf
-                ? id -> HexFormat.of().formatHex(id.toByteArray())
-                : id -> LowerCase.of(Base64.getEncoder().encodeToString(id.toByteArray()));
+
+        Function<ByteString, String> ids =
+                isProtobuf ? id -> HexFormat.of().formatHex(id.toByteArray()) : LogsEndpoint::digitsOf;
         new LogDocuments(ids, clock.instant()).convert(parse(request.body(), isProtobuf), source -> {
             memory.add(RECORD_BYTES + 2L * source.size(), "<log_records>");
             WriteOperation operation = WriteOperation.newBuilder()
@@ -135,13 +134,25 @@ final class LogsEndpoint implements RestEndpoint {
         return outcome(failures, items.size());
     }
 
+    /** OTLP has hexadecimal ids where the JSON of protobuf has base64. Their digits are valid base64 too. */
+    private static String digitsOf(ByteString id) {
+        String digits = Base64.getEncoder().encodeToString(id.toByteArray());
+        if (!digits.chars().allMatch(HexFormat::isHexDigit)) {
+            throw SearchException.invalid("a [traceId] or a [spanId] is not hexadecimal");
+        }
+        return LowerCase.of(digits);
+    }
+
     private static ExportLogsServiceResponse outcome(List<SearchException> failures, int records) {
         for (SearchException failure : failures) {
             int status = failure.code().status();
+            boolean isOfRecord = status == 400
+                    && failure.code() != ErrorCode.INDEX_CLOSED
+                    && failure.code() != ErrorCode.INVALID_INDEX_NAME;
             if (failure.code().retryable()
                     || status == 429
                     || status >= 500
-                    || (status != 400 && failures.size() == records)) {
+                    || (!isOfRecord && failures.size() == records)) {
                 throw failure;
             }
         }

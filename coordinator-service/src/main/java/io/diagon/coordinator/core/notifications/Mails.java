@@ -1,5 +1,6 @@
 package io.diagon.coordinator.core.notifications;
 
+import com.google.common.base.Throwables;
 import io.diagon.dsl.json.Json;
 import io.diagon.memory.RequestScope;
 import io.diagon.protocol.jobs.Notification;
@@ -27,6 +28,9 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import javax.net.SocketFactory;
+import org.eclipse.angus.mail.smtp.SMTPAddressFailedException;
+import org.eclipse.angus.mail.smtp.SMTPSendFailedException;
+import org.eclipse.angus.mail.smtp.SMTPSenderFailedException;
 
 /** Sends messages by SMTP. A password travels only over TLS, to a server whose certificate has its name. */
 record Mails(SmtpLogins logins) {
@@ -87,13 +91,27 @@ record Mails(SmtpLogins logins) {
         } catch (SendFailedException refused) {
             Address[] sent = refused.getValidSentAddresses();
             if (sent == null || sent.length == 0) {
-                throw Notifier.failed("the mail server has refused the mail or its recipients");
+                throw Notifier.failed("the mail server has refused the mail or its recipients" + codeOf(refused));
             }
         } catch (AuthenticationFailedException refused) {
             throw Notifier.failed("the mail server has refused the login");
         } catch (MessagingException failure) {
+            if (String.valueOf(failure.getMessage()).startsWith("STARTTLS is required")) { // it has no type of its own
+                throw Notifier.failed("the mail server does not offer STARTTLS");
+            }
             throw failure.getCause() instanceof IOException known ? known : new IOException(failure);
         }
+    }
+
+    /** The reply code of SMTP without its text, which the server writes. */
+    private static String codeOf(SendFailedException refusal) {
+        RequestScope.current().requireWorker();
+        return switch (Throwables.getRootCause(refusal)) {
+            case SMTPAddressFailedException failure -> " with code [" + failure.getReturnCode() + "]";
+            case SMTPSenderFailedException failure -> " with code [" + failure.getReturnCode() + "]";
+            case SMTPSendFailedException failure -> " with code [" + failure.getReturnCode() + "]";
+            default -> "";
+        };
     }
 
     /** Its sockets connect only to the checked addresses, and close at the time limit, however slow the server is. */
