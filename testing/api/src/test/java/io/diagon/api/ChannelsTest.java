@@ -9,6 +9,10 @@ import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient.Response;
 import io.diagon.testing.WebhookReceiver;
 import jakarta.mail.internet.MimeMessage;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -115,7 +119,17 @@ class ChannelsTest extends SharedClusterTest {
         create("mail", "email", mail.formatted("plain"));
         create("downgraded", "email", mail.formatted("secure"));
 
-        assertThat(rest.send("POST", TEST + "downgraded", "").text()).contains("does not offer STARTTLS");
+        assertThat(rest.send("POST", TEST + "downgraded", "").text()).contains("TLS handshake");
+        try (ServerSocket withoutTls = new ServerSocket(0)) {
+            create("old", "smtp_account", account.formatted(withoutTls.getLocalPort(), "start_tls"));
+            create("refused", "email", mail.formatted("old"));
+            var response = CompletableFuture.supplyAsync(() -> rest.send("POST", TEST + "refused", ""));
+            withoutTls.setSoTimeout(60_000);
+            try (Socket client = withoutTls.accept()) {
+                client.getOutputStream().write("220 old\r\n250 old\r\n".getBytes(StandardCharsets.US_ASCII));
+                assertThat(response.get().text()).contains("does not offer STARTTLS");
+            }
+        }
         rest.post(TEST + "mail", "");
 
         assertThat(MAIL.getReceivedMessages()).hasSize(2);
