@@ -34,7 +34,7 @@
       <plugin>
         <groupId>org.openapitools</groupId>
         <artifactId>openapi-generator-maven-plugin</artifactId>
-        <version>7.29.0</version>
+        <version>7.27.0</version>
         <executions>
           <execution>
             <goals>

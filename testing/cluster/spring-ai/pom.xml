@@ -14,15 +14,27 @@
   </properties>
 
   <dependencies>
+    <!-- First, because spring-ai-test brings parts of two versions of JUnit -->
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter</artifactId>
+      <version>6.1.3</version>
+    </dependency>
+    <!-- Jackson 3 of Spring AI needs newer annotations than opensearch-java brings -->
+    <dependency>
+      <groupId>com.fasterxml.jackson.core</groupId>
+      <artifactId>jackson-annotations</artifactId>
+      <version>2.23</version>
+    </dependency>
     <dependency>
       <groupId>org.springframework.ai</groupId>
       <artifactId>spring-ai-opensearch-store</artifactId>
-      <version>2.0.3</version>
+      <version>2.0.1</version>
     </dependency>
     <dependency>
       <groupId>org.springframework.ai</groupId>
       <artifactId>spring-ai-test</artifactId>
-      <version>2.0.3</version>
+      <version>2.0.1</version>
     </dependency>
   </dependencies>
 
