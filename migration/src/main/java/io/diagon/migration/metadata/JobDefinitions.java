@@ -85,7 +85,6 @@ public final class JobDefinitions {
 
     /** Diagon gives the results of a job other ids. So it would add each group to a copied target a second time. */
     static Optional<Finding> findCopiedTarget(Definition job, List<OldIndex> copied) {
-
         return copied.stream()
                 .filter(index ->
                         index.name().equals(job.target()) || index.aliases().has(job.target()))

@@ -34,7 +34,6 @@ import org.eclipse.angus.mail.smtp.SMTPSenderFailedException;
 
 /** Sends messages by SMTP. A password travels only over TLS, to a server whose certificate has its name. */
 record Mails(SmtpLogins logins) {
-
     /** Returns the address. Fails unless it is one mailbox. */
     static String checkAddress(Json address, String place) {
         RequestScope.current().requireWorker();

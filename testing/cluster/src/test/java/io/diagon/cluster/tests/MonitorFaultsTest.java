@@ -165,7 +165,7 @@ class MonitorFaultsTest {
             case 1 -> cluster.freezeNode(node);
             default -> cluster.workers(node).forEach(ProcessHandle::destroyForcibly);
         }
-        Thread.sleep(random.nextLong(LONGEST_FAULT.toMillis()));
+        Thread.sleep(random.nextLong(LONGEST_FAULT.toMillis())); // the length of the fault
         if (fault == 0) {
             cluster.startNodes(node);
         } else if (fault == 1) {
