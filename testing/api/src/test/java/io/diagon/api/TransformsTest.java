@@ -196,6 +196,27 @@ class TransformsTest extends SharedClusterTest {
     }
 
     @Test
+    void aFieldOfAnUnfitTypeIsRefusedAtOnce() {
+        rest.put("/logs-1", "");
+        rest.put("/logs-2", """
+            {"mappings": {"properties": {"line": {"type": "text"}, "tag": {"type": "keyword"}}}}""");
+        String transform = """
+            {"transform": {%s, "enabled": false, "source_index": "logs-*", "target_index": "hosts", "page_size": 9,
+              "groups": [{"terms": {"source_field": "host"}}], "aggregations": {"n": {"sum": {"field": "ms"}},
+                "mean": {"scripted_metric": {"init_script": "state.n = 0", "map_script": "state.n++",
+                  "combine_script": "return 1 / state.n", "reduce_script": "return states[0]"}}}}}""".formatted(ONCE);
+        String rollup = """
+            {"rollup": {%s, "source_index": "logs-*", "target_index": "daily", %s}}""".formatted(ONCE, SUMMARIES);
+
+        assertBadRequest("PUT", TRANSFORM, transform.replace("\"ms\"", "\"tag\""), "[tag]");
+        assertBadRequest("PUT", TRANSFORM, transform.replace("\"host\"", "\"line\""), "[line]");
+        assertBadRequest("PUT", ROLLUP, rollup.replace("\"at\"", "\"tag\""), "[tag]");
+        assertBadRequest("PUT", ROLLUP, rollup.replace("\"ms\"", "\"tag\""), "[tag]");
+        rest.post("/logs-1/_close", "");
+        rest.put(TRANSFORM, transform);
+    }
+
+    @Test
     void aPolicyRollsAnIndexUpBeforeItDeletesIt() {
         rest.put("/_cluster/settings", "{\"persistent\": {\"plugins.index_state_management.job_interval\": \"1s\"}}");
         rest.put("/logs-1", "{\"settings\": {\"refresh_interval\": -1}}");

@@ -157,7 +157,10 @@ final class PivotEndpoint implements RestEndpoint, ResourceType.Owner {
                         .isSameAs(job.pivot().json().without(mutable))) {
             throw SearchException.invalid("the indices, the query, the groups and the metrics of a job cannot change");
         }
-        check(job, old == null && job.isEnabled(), request);
+        GroupSearch search = check(job, old == null && job.isEnabled(), request);
+        if (old == null) { // an update cannot change the fields, and may disable a broken job
+            FieldCheck.run(search);
+        }
         long now = services.clock().millis();
         long since = old != null && old.job().isEnabled() ? old.job().enabledMillis() : now;
         job = withStartTime(job, now)
