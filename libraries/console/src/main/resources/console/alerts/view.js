@@ -13,7 +13,9 @@ const TONES = {ACTIVE: 'red', ERROR: 'yellow', ACKNOWLEDGED: '', COMPLETED: 'gre
 const ALL_MONITORS = post(`${MONITORS}/_search`, {size: SHOWN_ROWS, sort: 'monitor.name.keyword'});
 
 const titled = state => state[0] + state.slice(1).toLowerCase();
-const detailsOf = alert => alert.error_message ?? (alert.agg_alert_content?.bucket_keys ?? alert.related_doc_ids)?.join(', ') ?? alert.alert_history[0]?.message;
+// The history of an alert stops at its end, so its newest entry may be outdated then.
+const statusOf = alert => (alert.end_time ? undefined : alert.alert_history[0]?.message);
+const detailsOf = alert => alert.error_message ?? (alert.agg_alert_content?.bucket_keys ?? alert.related_doc_ids)?.join(', ') ?? statusOf(alert);
 
 function Alerts({request, state, version, onChange}) {
   const {value, error} = useResponse(request, version);

@@ -300,13 +300,18 @@ class MonitorsTest extends SharedClusterTest {
     }
 
     @Test
-    void aMalformedMessageDoesNotHoldBackTheNext() {
-        receiver.answerWith(path -> path.equals("/ops") && receiver.calls("ops").size() < 5 ? 400 : 200);
+    void aMalformedMessageDoesNotHoldBackTheNextAndTheHistoryNamesEachChannel() {
+        receiver.answerWith(path -> path.equals("/ops")
+                ? (receiver.calls("ops").size() < 5 ? 400 : 200)
+                : (receiver.calls("other").size() < 4 ? 503 : 200));
         create(TICKS);
         assertNoGap("ops", 1);
 
         assertThat(receiver.accepted("ops"))
                 .doesNotContain(receiver.calls("ops").getFirst().body());
+        assertThat(alerts("").findValuesAsString("message"))
+                .anySatisfy(message -> assertThat(message).containsSubsequence("[ops]", "400", "[other]", "503"));
+        await(MONITORS + "/alerts", "/alerts/0/alert_history/0/message", "no message waits any more");
     }
 
     @Test

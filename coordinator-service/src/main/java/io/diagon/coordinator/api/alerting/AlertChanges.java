@@ -6,7 +6,9 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SortedMap;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +20,8 @@ final class AlertChanges {
     private static final int MAX_FAILURES = 10;
 
     private static final int MAX_FAILURE_LENGTH = 1000;
+
+    private static final String WAITS = "a message waits for channel ";
 
     /** @param change null: the run knows nothing new about the alert, or the alert is pending */
     record Changed(Alert.Builder alert, TriggerAction.@Nullable Change change) {}
@@ -113,6 +117,26 @@ final class AlertChanges {
     private Changed begin(Alert.Builder alert, Alert.State state) {
         return new Changed(
                 alert.setId(newId.apply(alert.getKey())).setState(state).setStartMillis(now), TriggerAction.Change.NEW);
+    }
+
+    /**
+     * One entry names all channels, because the alert of a bucket keeps only one. Another entry ends the wait. It does
+     * not claim a delivery, because the outbox may have dropped the message.
+     *
+     * @param failures the reason of each channel that fails now
+     */
+    static void recordFailingChannels(Alert.Builder alert, SortedMap<String, String> failures, long millis) {
+        if (!failures.isEmpty()) {
+            addFailure(
+                    alert,
+                    failures.entrySet().stream()
+                            .map(each -> "[" + each.getKey() + "]: " + each.getValue())
+                            .collect(Collectors.joining("; and for ", WAITS, "")),
+                    millis);
+        } else if (alert.getFailuresCount() > 0
+                && alert.getFailures(0).getMessage().startsWith(WAITS)) {
+            addFailure(alert, "no message waits any more", millis);
+        }
     }
 
     /** Does nothing if the newest failure has the same text. */

@@ -1,5 +1,7 @@
 package io.diagon.coordinator.api.alerting;
 
+import com.google.common.collect.HashBasedTable;
+import com.google.common.collect.Table;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.api.alerting.AlertChanges.Changed;
@@ -21,6 +23,8 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.function.BiFunction;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -140,18 +144,16 @@ final class MonitorRun {
     private void keep(List<Alert> before, List<Changed> alerts, JobState state) {
         Map<String, Alert> byId = new HashMap<>();
         before.forEach(alert -> byId.put(alert.getId(), alert));
-        Map<String, Delivery> failing = new HashMap<>();
+        Table<String, String, String> failures = HashBasedTable.create(); // by subject and channel
         state.getOutboxList().stream()
                 .filter(delivery -> delivery.hasNotification() && delivery.getFailures() > 0)
-                .forEach(delivery -> failing.putIfAbsent(delivery.getSubject(), delivery));
+                .forEach(delivery -> failures.put(delivery.getSubject(), delivery.getChannel(), delivery.getFailure()));
         for (Changed changed : alerts) {
             Alert.Builder alert = changed.alert();
-            Delivery stuck = failing.getOrDefault(alert.getId(), failing.get(alert.getTriggerId()));
-            if (stuck != null && alert.getState() != Alert.State.ERROR) {
-                AlertChanges.addFailure(
-                        alert,
-                        "a message waits for channel [" + stuck.getChannel() + "]: " + stuck.getFailure(),
-                        now());
+            if (alert.getState() != Alert.State.ERROR) {
+                SortedMap<String, String> byChannel = new TreeMap<>(failures.row(alert.getTriggerId()));
+                byChannel.putAll(failures.row(alert.getId()));
+                AlertChanges.recordFailingChannels(alert, byChannel, now());
             }
             Alert old = byId.getOrDefault(alert.getId(), Alert.getDefaultInstance());
             if (alert.getState() != Alert.State.PENDING
