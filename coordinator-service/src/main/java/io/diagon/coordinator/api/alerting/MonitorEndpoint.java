@@ -69,9 +69,7 @@ final class MonitorEndpoint implements RestEndpoint, ResourceType.Owner {
         if (!id.equals(random) && !request.access().readsEverything()) {
             throw new SearchException(ErrorCode.FORBIDDEN, "only a user who may read all indices can choose the [id]");
         }
-        if (!id.matches("[\\w-]{1,255}")) {
-            throw SearchException.invalid("[id] has 1 to 255 letters, digits or [_-]");
-        }
+        ResourceType.checkId(id, "id");
         StoredMonitor stored = monitors.put(monitors.parse(request, id, null, isWorkflow), request);
         return RestResponse.located(show(201, stored), (isWorkflow ? WORKFLOWS : PATH) + "/" + stored.id());
     }

@@ -19,7 +19,6 @@ import io.diagon.protocol.jobs.Notification;
 import io.diagon.settings.AlertingSettings;
 import java.util.List;
 import java.util.UUID;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
@@ -29,7 +28,6 @@ import tools.jackson.core.JsonGenerator;
 final class ChannelEndpoint implements RestEndpoint, ResourceType.Owner {
     private static final String PATH = "/_plugins/_notifications";
     private static final String CONFIGS = PATH + "/configs";
-    private static final Pattern VALID_ID = Pattern.compile("[\\w-]{1," + Channels.MAX_ID_LENGTH + "}");
 
     private final Channels channels;
     private final Notifier notifier;
@@ -73,9 +71,7 @@ final class ChannelEndpoint implements RestEndpoint, ResourceType.Owner {
         Json body = request.json();
         body.allowOnly("request", "config_id", "config", "id", "name"); // OpenSearch's manual sends the last two
         String id = body.textOr("config_id", body.textOr("id", UUID.randomUUID().toString()));
-        if (!VALID_ID.matcher(id).matches()) {
-            throw body.invalid("[config_id] has 1 to " + Channels.MAX_ID_LENGTH + " letters, digits or [_-]");
-        }
+        ResourceType.checkId(id, "config_id");
         request.access()
                 .checkBackendRoles(
                         AlertingSettings.FILTERS_CHANNELS.in(commands.state().settings()));

@@ -3,6 +3,7 @@ package io.diagon.coordinator.core.notifications;
 import com.google.protobuf.ByteString;
 import io.diagon.coordinator.core.access.Access;
 import io.diagon.coordinator.core.access.Secrets;
+import io.diagon.coordinator.core.admin.ResourceType;
 import io.diagon.coordinator.core.index.IndexCommands;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
@@ -18,7 +19,6 @@ import java.util.Optional;
 /** Stores channels as objects of the cluster state. Their addresses are sealed. Thread-safe. */
 public final class Channels {
     public static final String KIND = "channels";
-    public static final int MAX_ID_LENGTH = 255;
     private static final String DETAILS = "details";
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
@@ -46,8 +46,8 @@ public final class Channels {
 
     /** Returns the id by which a monitor or a policy names a channel. Fails if no channel can have it. */
     public static String reference(Json id, String place) {
-        if (id.asText().isEmpty() || id.asText().length() > MAX_ID_LENGTH) {
-            throw id.invalid("[" + place + "] must have 1 to " + MAX_ID_LENGTH + " characters");
+        if (id.asText().isEmpty() || id.asText().length() > ResourceType.MAX_ID_LENGTH) {
+            throw id.invalid("[" + place + "] must have 1 to " + ResourceType.MAX_ID_LENGTH + " characters");
         }
         return id.asText();
     }
