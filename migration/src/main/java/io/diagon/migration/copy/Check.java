@@ -7,7 +7,6 @@ import io.diagon.migration.destination.TargetIndex;
 import io.diagon.migration.metadata.Catalog;
 import io.diagon.migration.metadata.Definition;
 import io.diagon.migration.metadata.Finding;
-import io.diagon.migration.metadata.JobDefinitions;
 import io.diagon.migration.metadata.Kind;
 import io.diagon.migration.metadata.OldIndex;
 import io.diagon.migration.metadata.Report;
@@ -60,7 +59,7 @@ public final class Check {
         if (definition.kind() == Kind.SCRIPT && !finding.isBlocking()) {
             finding = findCompileError(definition).orElse(finding);
         }
-        if (!finding.isBlocking() && definition.changes().contains(JobDefinitions.DISABLED)) {
+        if (!finding.isBlocking() && definition.isRunning()) {
             Finding enabled = trial.enable(definition.kind(), definition.name());
             finding = enabled.isBlocking() ? enabled : finding;
         }

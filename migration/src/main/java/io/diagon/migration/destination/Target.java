@@ -5,7 +5,6 @@ import io.diagon.client.Response;
 import io.diagon.migration.metadata.Catalog;
 import io.diagon.migration.metadata.Definition;
 import io.diagon.migration.metadata.Finding;
-import io.diagon.migration.metadata.JobDefinitions;
 import io.diagon.migration.metadata.Kind;
 import io.diagon.migration.metadata.MigrationFailure;
 import io.diagon.migration.metadata.OldIndex;
@@ -18,8 +17,10 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 
@@ -59,11 +60,14 @@ public record Target(RemoteCluster diagon, Journal journal) {
      */
     public void install(Catalog catalog, Function<OldIndex, Finding> begin, Report report) {
         Installer.inOrder(catalog, definition -> install(catalog.cluster(), definition), begin, report);
+        // A job that Diagon has refused, or has had before, has another finding.
+        Set<Finding> installed = catalog.definitions().stream()
+                .filter(Definition::isRunning)
+                .map(job -> Finding.accepted(job.kind(), job.name(), job.changes()))
+                .collect(Collectors.toSet());
         setWaiting(
                 WAITING + catalog.cluster() + "/",
-                report.stream()
-                        .filter(job -> job.reason().equals(JobDefinitions.DISABLED))
-                        .toList());
+                report.stream().filter(installed::contains).toList());
     }
 
     private Finding install(String cluster, Definition definition) {
@@ -76,9 +80,7 @@ public record Target(RemoteCluster diagon, Journal journal) {
                     "an earlier copy has its target. Delete that index in Diagon [" + results + "]");
         }
         String key = definitionKey(cluster, definition.kind()) + RemoteCluster.escape(definition.name()) + "/";
-        // The body of a job does not tell whether the old cluster runs it.
-        boolean isRunning = definition.changes().contains(JobDefinitions.DISABLED);
-        String fingerprint = Definition.fingerprint(definition.body()) + (isRunning ? "+" : "");
+        String fingerprint = Definition.fingerprint(definition.body()) + (definition.isRunning() ? "+" : "");
         JsonNode installed = journal.get(key);
         if (installed.path(0).asString("").equals(fingerprint)) {
             return Response.JSON.treeToValue(installed.path(1), Finding.class);

@@ -24,6 +24,11 @@ public record Definition(Kind kind, String name, ObjectNode body, List<String> c
                 : "";
     }
 
+    /** Whether it is a job that runs in the old cluster. The body does not tell, because each job arrives disabled. */
+    public boolean isRunning() {
+        return changes.contains(JobDefinitions.DISABLED);
+    }
+
     /** The index settings within a body; a missing node if it has none. */
     public static JsonNode settingsOf(JsonNode body) {
         return (body.has("template") ? body.path("template") : body).path("settings");

@@ -15,9 +15,9 @@ import tools.jackson.databind.node.ObjectNode;
  * <p>A job arrives disabled. Otherwise both clusters would send each alert, and a monitor would find the copied
  * documents as new ones. The price is one more command after the switch.
  */
-public final class JobDefinitions {
+final class JobDefinitions {
     /** The change of a job that runs in the old cluster. */
-    public static final String DISABLED = "waits for diagon migrate enable";
+    static final String DISABLED = "waits for diagon migrate enable";
 
     /** The most hits that a search of the old cluster returns. */
     private static final int MAX_OBJECTS = 10_000;
