@@ -30,8 +30,10 @@ export function Action({name, title, tone = '', request, isValid = () => true, o
         <form onSubmit=${submit} onInput=${event => setInputs(Object.fromEntries(new FormData(event.currentTarget)))}>
           ${typeof children === 'function' ? children(inputs) : children}
           ${[request(inputs)].flat().map(each => html`<${Request} request=${each} />`)}
-          <${Failure} error=${status.error} />
-          <button class="primary ${tone}" disabled=${status.isSending || !isValid(inputs)}>${name}</button>
+          <footer>
+            <${Failure} error=${status.error} />
+            <button class="primary ${tone}" disabled=${status.isSending || !isValid(inputs)}>${name}</button>
+          </footer>
         </form>
       <//>`}`;
 }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
+import org.openqa.selenium.Dimension;
 import org.openqa.selenium.Keys;
 import org.openqa.selenium.StaleElementReferenceException;
 import org.openqa.selenium.WebElement;
@@ -64,6 +65,17 @@ final class Browser implements AutoCloseable {
 
     void reload() {
         driver.navigate().refresh();
+    }
+
+    void resize(int width, int height) {
+        driver.manage().window().setSize(new Dimension(width, height));
+    }
+
+    /** Whether a user sees the middle of the element without scrolling. */
+    boolean isInView(String selector, String text) {
+        return Boolean.TRUE.equals(run("""
+            const {x, y, width, height} = arguments[0].getBoundingClientRect();
+            return document.elementFromPoint(x + width / 2, y + height / 2) === arguments[0]""", find(selector, text)));
     }
 
     Object run(String script, Object... arguments) {

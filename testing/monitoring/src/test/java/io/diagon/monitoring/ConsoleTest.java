@@ -87,9 +87,11 @@ class ConsoleTest {
         }
         try (WebhookReceiver receiver = new WebhookReceiver();
                 Browser browser = new Browser(rest.base())) {
+            browser.resize(1366, 768);
             browser.open("/_console/#/alerts");
             browser.click("button", "Create channel");
             browser.await("dialog label", "Recipients");
+            assertThat(browser.isInView("dialog .primary", "Create channel")).isTrue();
             browser.type("ops", Keys.TAB, "Webhook");
             browser.await("dialog label", "URL");
             browser.type(Keys.TAB, receiver.url("ops"), Keys.ENTER);
@@ -98,6 +100,7 @@ class ConsoleTest {
             browser.open("/_console/#/explore?index=shop&q=failed");
             browser.click("button", "Create monitor");
             browser.await(".trial .title", texts -> texts.toString().matches("\\[[12] alerts? in the last 24 hours]"));
+            assertThat(browser.isInView("dialog .primary", "Create monitor")).isTrue();
             browser.type("Payments", Keys.ENTER);
             browser.await(".monitors td", "Payments");
             String monitors = "/_plugins/_alerting/monitors/";
