@@ -70,10 +70,10 @@ export function Facets({facets, aggregations, update}) {
 }
 
 /** The start and the length of the part of a date that tells buckets of this unit apart. */
-const DATE_PARTS = {s: [11, 19], m: [11, 16], h: [5, 16], d: [0, 10], M: [0, 7], y: [0, 4]};
+const DATE_PARTS = {s: [11, 19], m: [11, 16], h: [5, 16], d: [0, 10], w: [0, 10], M: [0, 7], y: [0, 4]};
 
-export function Histogram({chart, chartField: field, response, choices, update}) {
-  const {buckets = [], interval = 'd'} = response.aggregations?._histogram ?? {};
+export function Histogram({chart, chartField: field, response, choices, subject, update}) {
+  const {buckets = [], interval = chart.date_histogram?.calendar_interval ?? 'd'} = response.aggregations?._histogram ?? {};
   const isDate = field.kind === 'date';
   // Fractions as intervals leave rounding errors in the keys.
   const starts = buckets.map(bucket => (chart.range ? bucket.from : Number(Number(bucket.key).toPrecision(15))));
@@ -86,8 +86,8 @@ export function Histogram({chart, chartField: field, response, choices, update})
       addFilter(parameters, operator, field, isDate ? new Date(starts[at]).toISOString() : starts[at]);
     }
   });
-  const title = choices.length === 1 ? `Hits by ${field.name}` : html`
-    <label class="row">Hits by
+  const title = choices.length === 1 ? `${subject} by ${field.name}` : html`
+    <label class="row">${subject} by
       <select value=${field.name} onChange=${event => update(parameters => parameters.set('chart', event.target.value))}>
         ${choices.map(each => html`<option value=${each.name}>${each.name}</option>`)}
       </select>

@@ -1,11 +1,12 @@
 import {stringify} from '../parts/api.js';
 import {Copy, Dialog, SortHeader, Table, html, useState} from '../parts/dom.js';
 import {valuesAt} from '../parts/fields.js';
-import {counted, number} from '../parts/format.js';
+import {counted, dateTime, number} from '../parts/format.js';
 import {Json} from '../parts/json.js';
-import {MAX_HITS, PAGE_SIZE} from './search.js';
+import {MAX_HITS, PAGE_SIZE, isDimension, isRollup} from './search.js';
 
 const DEFAULT_COLUMNS = 5;
+const DOC_COUNT = {name: '_doc_count', kind: 'number'};
 const ENTITIES = {'&quot;': '"', '&amp;': '&', '&lt;': '<', '&gt;': '>', '&#x27;': "'", '&#x2F;': '/'};
 
 /** The fragment becomes text and mark elements, so no document can put HTML into the page. */
@@ -16,7 +17,8 @@ const marked = fragment => fragment.split(/<\/?em>/).map((part, i) => {
 
 function Cell({hit, field, fields}) {
   const fragments = fields.filter(each => each.source === field.name).map(each => hit.highlight?.[each.name]).find(Boolean);
-  const values = valuesAt(hit._source, field.name).map(value => (typeof value === 'string' ? value : stringify(value)));
+  const isMillis = field.kind === 'date' && isRollup(fields);
+  const values = valuesAt(hit._source, field.name).map(value => (typeof value === 'string' ? value : (isMillis ? dateTime : stringify)(value)));
   const content = fragments ? fragments.map((fragment, i) => [i > 0 && ' … ', marked(fragment)]) : values.join(', ').slice(0, 500);
   return html`<td class=${field.kind}><div>${content}</div></td>`;
 }
@@ -30,10 +32,18 @@ function defaultColumns(columns, fields, source = {}) {
   return columns.toSorted((a, b) => rank(a) - rank(b) || position(a) - position(b)).slice(0, DEFAULT_COLUMNS).sort((a, b) => position(a) - position(b));
 }
 
+/** The dimensions and the number of documents, then some summaries. */
+function groupColumns(columns) {
+  const dimensions = columns.filter(isDimension).sort((a, b) => (b.kind === 'date') - (a.kind === 'date'));
+  const summaries = columns.filter(column => !isDimension(column) && column.kind === 'number');
+  return [...dimensions, ...summaries.slice(0, DEFAULT_COLUMNS - 1)];
+}
+
 export function Hits({response: {hits, took}, fields, columns: names, sort, page, update, children}) {
   const [dialog, setDialog] = useState();
-  const all = fields.filter(field => field.source === field.name);
-  const [defaults] = useState(() => defaultColumns(all, fields, hits.hits[0]?._source));
+  const hasGroups = isRollup(fields);
+  const all = fields.filter(field => field.source === field.name).concat(hasGroups ? DOC_COUNT : []);
+  const [defaults] = useState(() => (hasGroups ? groupColumns(all) : defaultColumns(all, fields, hits.hits[0]?._source)));
   const chosen = names.flatMap(name => all.filter(field => field.name === name));
   const columns = chosen.length > 0 ? chosen : defaults;
   const toggle = field => update(parameters => {
@@ -51,7 +61,7 @@ export function Hits({response: {hits, took}, fields, columns: names, sort, page
   return html`
     <section class="card hits">
       <header class="row spread">
-        <h2 aria-live="polite">${counted(hits.total.value, 'hit')} <span class="muted">in ${number(took)} ms</span></h2>
+        <h2 aria-live="polite">${counted(hits.total.value, hasGroups ? 'group' : 'hit')} <span class="muted">in ${number(took)} ms</span></h2>
         <div class="row"><button onClick=${() => setDialog('columns')}>Columns</button>${children}</div>
       </header>
       ${hits.hits.length === 0 ? html`<p class="empty">Nothing matches. Try fewer words, or remove a filter.</p>` : html`

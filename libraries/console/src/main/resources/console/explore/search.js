@@ -9,6 +9,10 @@ const BUCKETS = 60;
 /** Each is also a URL parameter, with a value such as section:games. */
 export const OPERATORS = {is: 'is', not: 'is not', gte: '≥', lt: '<', has: 'exists'};
 
+/** The documents of a rollup index are groups. They have dimensions, and summaries below `rollup`. */
+export const isRollup = fields => fields.some(field => field.name === 'rollup.source_index');
+export const isDimension = field => !field.name.startsWith('rollup.');
+
 export function operatorsOf({kind}) {
   return {term: ['is', 'not'], text: ['is', 'not'], number: ['gte', 'lt', 'is', 'not'], date: ['gte', 'lt'], other: []}[kind].concat('has');
 }
@@ -55,12 +59,31 @@ export function facetsOf(fields, survey) {
 
 export const statsRequest = (index, field) => post(indexPath(index, '/_search'), {size: 0, aggs: {stats: {stats: {field: field.name}}}});
 
+/** A rollup index answers neither `stats` of a dimension nor `auto_date_histogram`. These values replace both. */
+export const dimensionRequest = (index, field, filters) => post(indexPath(index, '/_search'), {
+  size: 0, query: query('', filters.filter(filter => filter.field === field), []),
+  aggs: Object.fromEntries(['min', 'max', 'cardinality'].map(type => [type, {[type]: {field: field.name}}])),
+});
+
+/** Reads the aggregations of statsRequest or dimensionRequest. */
+export const statsOf = ({stats, min, max, cardinality}) => stats ?? {min: min.value, max: max.value, distinct: cardinality.value};
+
+const CALENDAR_MINUTES = {'1m': 1, '1h': 60, '1d': 1440, '1w': 7 * 1440, '1M': 30 * 1440};
+
+/** The distinct values limit the number of buckets, because an interval below that of the rollup leaves most of them empty. */
+function dateHistogram(field, stats) {
+  const options = {field: field.name, time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone};
+  if (!stats) return {auto_date_histogram: {...options, buckets: BUCKETS}};
+  const shortest = (stats.max - stats.min) / 60_000 / Math.min(3 * BUCKETS, 2 * stats.distinct || 1);
+  return {date_histogram: {...options, calendar_interval: Object.keys(CALENDAR_MINUTES).find(name => CALENDAR_MINUTES[name] >= shortest) ?? '1y'}};
+}
+
 /** 1, 2, 5, 10, 20, 50 and so on, from 10^-6. */
 const STEPS = Array.from({length: 75}, (_, i) => Number(`${[1, 2, 5][i % 3]}e${Math.floor(i / 3) - 6}`));
 
 /** Skewed numbers, such as sizes, get growing ranges: equal intervals would put nearly all of them into the first bucket. */
 export function histogram(field, stats, filters) {
-  if (field.kind === 'date') return {auto_date_histogram: {field: field.name, buckets: BUCKETS, time_zone: Intl.DateTimeFormat().resolvedOptions().timeZone}};
+  if (field.kind === 'date') return dateHistogram(field, stats);
   const bounds = operator => filters.filter(filter => filter.field === field && filter.operator === operator).map(filter => Number(filter.value)).filter(isFinite);
   const min = Math.max(stats.min, ...bounds('gte')), max = Math.min(stats.max, ...bounds('lt'));
   if (min >= 0 && stats.max > 20 * stats.avg && max > 1000 * Math.max(min, 1)) {

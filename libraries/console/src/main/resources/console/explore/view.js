@@ -6,7 +6,7 @@ import {counted} from '../parts/format.js';
 import {Requests} from '../parts/requests.js';
 import {Facets, Filters, Histogram} from './filters.js';
 import {Hits} from './hits.js';
-import {facetsOf, filtersOf, histogram, query, searchRequest, statsRequest, surveyRequest} from './search.js';
+import {dimensionRequest, facetsOf, filtersOf, histogram, isDimension, isRollup, query, searchRequest, statsOf, statsRequest, surveyRequest} from './search.js';
 
 const TYPING_MILLIS = 200;
 
@@ -39,23 +39,26 @@ async function loadFields(index, signal) {
 
 function Results({index, fields, facets, parameters}) {
   const filters = filtersOf(parameters, fields);
-  const chartable = ['date', 'number'].flatMap(kind => fields.filter(field => field.kind === kind && field.isAggregatable));
+  const hasGroups = isRollup(fields);
+  const chartable = ['date', 'number'].flatMap(kind => fields.filter(field => field.kind === kind && field.isAggregatable && (!hasGroups || isDimension(field))));
   const chartField = chartable.find(field => field.name === parameters.get('chart')) ?? chartable[0];
-  const numbers = useLoad(async signal => chartField?.kind === 'number' && {chartField, ...(await send(statsRequest(index, chartField), signal)).aggregations}, [chartField]);
-  const isReady = chartField?.kind !== 'number' || numbers.value?.chartField === chartField;
+  const ofStats = hasGroups ? chartField && dimensionRequest(index, chartField, filters) : chartField?.kind === 'number' && statsRequest(index, chartField);
+  const statsKey = stringify(ofStats);
+  const numbers = useLoad(async signal => ofStats && {statsKey, stats: statsOf((await send(ofStats, signal)).aggregations)}, [statsKey]);
+  const isReady = !ofStats || numbers.value?.statsKey === statsKey;
 
   const [, sortName, order] = parameters.get('sort')?.match(/(.*):(asc|desc)$/) ?? [];
   const sortField = fields.find(field => field.name === sortName);
   const sort = sortField && {field: sortField, order};
   const page = Math.max(0, parseInt(parameters.get('page')) || 0);
-  const chart = isReady && chartField && histogram(chartField, numbers.value?.stats, filters);
+  const chart = isReady && chartField && histogram(chartField, ofStats && numbers.value.stats, filters);
   const request = isReady && searchRequest({index, words: parameters.get('q'), filters, fields, facets, chart, sort, page});
   // The response keeps its chart, because it stays on the page until the next one arrives.
   const {value: found, error, isLoading} = useLoad(async signal => request && {chart, chartField, response: await send(request, signal)}, [stringify(request)]);
   const response = found?.response;
   const failure = response?._shards.failures?.[0];
-  // A monitor has its own window of time.
-  const monitored = chartField?.kind === 'date' && may(`POST /${MONITORS}`)
+  // A monitor has its own window of time. It counts hits, which are no documents in a rollup index.
+  const monitored = !hasGroups && chartField?.kind === 'date' && may(`POST /${MONITORS}`)
     && {index, time: chartField.name, query: query(parameters.get('q'), filters.filter(filter => filter.field !== chartField), fields)};
   return html`
     <${Filters} filters=${filters} fields=${fields} update=${update} />
@@ -64,7 +67,7 @@ function Results({index, fields, facets, parameters}) {
       <div class="results" aria-busy=${Boolean(isLoading)}>
         <${Facets} facets=${facets} aggregations=${response.aggregations} update=${update} />
         <div class="stack">
-          ${found.chart && html`<${Histogram} ...${found} choices=${chartable} update=${update} />`}
+          ${found.chart && html`<${Histogram} ...${found} choices=${chartable} subject=${hasGroups ? 'Documents' : 'Hits'} update=${update} />`}
           <${Hits} response=${response} fields=${fields} columns=${parameters.getAll('column')} sort=${sort} page=${page} update=${update}>
             ${monitored && html`<${CreateMonitor} search=${monitored} />`}
             ${request && html`<${Copy} text=${() => asCurl(request)}>Copy as curl<//>`}

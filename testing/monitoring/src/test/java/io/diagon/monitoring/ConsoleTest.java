@@ -120,6 +120,39 @@ class ConsoleTest {
     }
 
     @Test
+    void aRollupShowsItsGroupsAndItsHistogram() {
+        String job = "/_plugins/_rollup/jobs/monthly";
+        rest.put(job, """
+            {"rollup": {"schedule": {"interval": {"period": 1, "unit": "Days"}}, "page_size": 100,
+              "source_index": "films", "target_index": "monthly", "target_index_settings": {"number_of_replicas": 0},
+              "dimensions": [{"date_histogram": {"source_field": "released", "calendar_interval": "1M"}},
+                {"terms": {"source_field": "genre"}}, {"histogram": {"source_field": "minutes", "interval": 1000}}],
+              "metrics": [{"source_field": "minutes", "metrics": [{"avg": {}}]}]}}""");
+        try (Browser browser = new Browser(rest.base())) {
+            Poll.until(
+                    "the rollup has finished",
+                    () -> rest.get(job + "/_explain").toString().contains("finished"));
+            rest.post("/monthly/_refresh", "");
+            browser.open("/_console/#/explore?index=monthly&sort=released:desc");
+            browser.find(".hits, .failure", "");
+            assertThat(browser.texts(".failure")).isEmpty();
+            browser.await(".hits h2", "30 groups");
+            assertThat(browser.texts(".hits th")).contains("genre", "_doc_count");
+            browser.await(".hits td.date", "2020-09-");
+            browser.await(".facet button", "drama100");
+
+            browser.drag(".histogram .u-over", 0.25, 0.75);
+            browser.await(".hits h2", "18 groups");
+            browser.run("location.hash += '&chart=minutes&q=drama'");
+            browser.await(".hits h2", "6 groups");
+        } finally {
+            rest.ok("DELETE", job, "");
+            ClusterContents.awaitEndOfJobs(rest);
+            rest.ok("DELETE", "/monthly,.diagon-*?expand_wildcards=all", "");
+        }
+    }
+
+    @Test
     @Tag("full")
     void allViewsWorkWhileANodeIsKilled() {
         try (Browser browser = new Browser(rest.base())) {
