@@ -131,7 +131,7 @@ public final class DataNode implements AutoCloseable {
                 this::storeState,
                 this::applyState);
         this.commands = new LeaderClient(masters::current, toMaster, state::current);
-        this.maintenance = new MaintenanceScheduler(storage.shards(), pools, state::current);
+        this.maintenance = new MaintenanceScheduler(storage.shards(), pools, state::current, storage.diskSpace());
 
         this.metrics = new NodeMetrics(meters);
         this.connections =

@@ -5,6 +5,7 @@ import io.diagon.coordinator.api.insights.SlowSearches;
 import io.diagon.coordinator.api.insights.TopQueries;
 import io.diagon.coordinator.api.search.JsonSearch;
 import io.diagon.coordinator.core.access.resources.SecuritySource;
+import io.diagon.coordinator.core.changes.ChangeFeed;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.CrashingRequests;
 import io.diagon.coordinator.core.cluster.NodeCallMetrics;
@@ -165,6 +166,11 @@ class SearchConfiguration {
         watcher.onChange(state -> queries.configure(state.settings()));
         queries.configure(watcher.current().settings());
         return queries;
+    }
+
+    @Bean
+    ChangeFeed changeFeed(NodeClient client) {
+        return new ChangeFeed(client);
     }
 
     @Bean

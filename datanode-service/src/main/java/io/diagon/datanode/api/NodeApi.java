@@ -1,5 +1,6 @@
 package io.diagon.datanode.api;
 
+import io.diagon.datanode.api.changes.ChangeReader;
 import io.diagon.cluster.BreakerLimit;
 import io.diagon.datanode.api.metrics.MetricSources;
 import io.diagon.datanode.api.metrics.NodeGauges;
@@ -164,6 +165,7 @@ public final class NodeApi {
                         new ShardWriteGrpcService(
                                 writer,
                                 new ShardReader(shards, lifecycle.groups(), pools.get(), shortTasks, virtualThreads),
+                                new ChangeReader(shards, lifecycle.groups(), pools.search()),
                                 virtualThreads,
                                 breaker,
                                 state::current),

@@ -178,6 +178,15 @@ public record FeatureGate(Map<String, Integer> levels) {
             Map.entry("diagon.v1.ShardResult.stable_operations", 2),
             Map.entry("diagon.v1.SearchContext.Reader.stable_operations", 2),
             Map.entry("diagon.v1.AwaitMappingsRequest.revisions", 2),
+            // The retained log and the change feed.
+            Map.entry("diagon.v1.LogRecord.millis", 2),
+            Map.entry("diagon.v1.AppendOperations.retained", 2),
+            Map.entry("diagon.v1.AppendOperations.missing_records", 2),
+            Map.entry("diagon.v1.CopyProgress.missing_seq_no", 2),
+            Map.entry("diagon.v1.IndexMetadata.replacements", 2),
+            Map.entry("diagon.v1.IndexMetadata.epoch", 2),
+            Map.entry("diagon.v1.ShardWriteService.ReadChanges", 2),
+            Map.entry("diagon.v1.ShardWriteService.AwaitChanges", 2),
             // They never leave the process of a data node.
             Map.entry("diagon.v1.TextRequest.hexagons", 2),
             Map.entry("diagon.v1.TextResponse.hexagons", 2),

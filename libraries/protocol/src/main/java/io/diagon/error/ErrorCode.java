@@ -108,7 +108,9 @@ public enum ErrorCode {
     /** A worker has ended during the request, which was not to blame. A write may have been applied. */
     WORKER_UNAVAILABLE(81, "node_closed_exception", 503, false),
     /** Work has used up its CPU time in a worker. The input may be valid, so no search skips it. */
-    CPU_LIMIT(82, "illegal_argument_exception", 400, false);
+    CPU_LIMIT(82, "illegal_argument_exception", 400, false),
+    /** The retained log lacks changes that follow a cursor, or the index has lost changes before it. */
+    CURSOR_EXPIRED(83, "cursor_expired_exception", 410, false);
 
     private static final ErrorCode[] BY_NUMBER = new ErrorCode[128];
 

@@ -19,6 +19,11 @@ public record DiskWatermark(String text, boolean isPercentage, double percent, l
                 : new DiskWatermark(text, false, 100, ByteSizeValues.parse(text, setting));
     }
 
+    /** The bytes that a disk must free to get back to this watermark; not positive if it is below. */
+    public long excessBytes(long diskBytes, long unusedBytes) {
+        return Math.max(freeBytes, (long) Math.ceil(diskBytes * (100 - percent) / 100)) - unusedBytes;
+    }
+
     /** NaN if the text is neither a percentage nor a ratio. */
     private static double percent(String text) {
         try {

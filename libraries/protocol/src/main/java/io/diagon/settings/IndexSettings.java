@@ -106,6 +106,21 @@ public final class IndexSettings {
             "512mb",
             ValueType.size("56b"),
             "size of the translog without compression that triggers a flush");
+    public static final Setting<Duration> HISTORY_RETENTION = ALL.dynamic(
+            "index.history.retention",
+            "0",
+            ValueType.duration("0"),
+            "how long each copy keeps its log for [`_changes`](../guides/changes.md); `0`: not at all");
+    public static final Setting<Long> HISTORY_MAX_SIZE = ALL.dynamic(
+            "index.history.max_size",
+            "20gb",
+            ValueType.size("1b"),
+            "size of the retained log of a copy, above which its oldest changes go early");
+    public static final Setting<Long> AUTO_SHARD_MAX_SIZE = ALL.dynamic(
+            "index.auto_shard.max_size",
+            "0",
+            ValueType.size("0"),
+            "size of a shard above which the index [splits itself](../guides/lifecycle.md#automatic-splits); `0`: never");
     public static final Setting<Long> MAX_MERGED_SEGMENT = ALL.dynamic(
             "index.merge.policy.max_merged_segment",
             "5gb",

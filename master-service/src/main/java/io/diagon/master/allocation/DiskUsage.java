@@ -21,7 +21,7 @@ public record DiskUsage(long total, long free) {
 
     /** False if the usage is unknown. */
     boolean exceeds(DiskWatermark watermark) {
-        return known() && (usedPercent() > watermark.percent() || free < watermark.freeBytes());
+        return known() && watermark.excessBytes(total, free) > 0;
     }
 
     double usedPercent() {

@@ -129,6 +129,11 @@ final class MutableIndexRouting {
                                 .addAllAllocationIds(allocationIds));
     }
 
+    /** Ends the cursors of the change feed, because a forced primary may lack operations that they have passed. */
+    void beginEpoch() {
+        edit().setEpoch(edit().getEpoch() + 1);
+    }
+
     /** Reverts all changes of the round. Later phases skip the index. */
     void revert() {
         replaceAll(shardsBefore);

@@ -1,5 +1,6 @@
 package io.diagon.master.allocation;
 
+import io.diagon.cluster.FeatureLevels;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.ShardKey;
 import io.diagon.cluster.Snapshots;
@@ -154,7 +155,7 @@ final class RerouteCommands {
                 .allocationId(index.uuid(), primary.getShard(), node.getId())
                 .orElseThrow(() -> rejected(step, "node [" + node.getName() + "] has no copy of the shard"));
         index.setInSync(primary.getShard(), List.of(allocationId));
-        cancelSearchReplicas(index, primary);
+        acceptLoss(index, primary);
         PrimaryShardAllocator.openExisting(
                 index, primary, new PrimaryShardAllocator.CopyOnDisk(allocationId, node.getId()));
         ShardRouting assigned = index.primary(primary.getShard());
@@ -168,7 +169,7 @@ final class RerouteCommands {
         ShardRouting primary = unassignedPrimary(step, index);
         index.setInSync(primary.getShard(), List.of());
         index.removeFromRecoverySource(step.getShard().getNumber());
-        cancelSearchReplicas(index, primary);
+        acceptLoss(index, primary);
         PrimaryShardAllocator.createEmpty(round, index, primary, node.getId());
         ShardRouting assigned = index.primary(primary.getShard());
         index.replace(
@@ -183,8 +184,11 @@ final class RerouteCommands {
                         : "all documents of the shard are lost"));
     }
 
-    /** They may have operations that are now lost. */
-    private void cancelSearchReplicas(MutableIndexRouting index, ShardRouting primary) {
+    /** Search replicas and the readers of the change feed may have operations that are now lost. */
+    private void acceptLoss(MutableIndexRouting index, ShardRouting primary) {
+        if (round.state().featureLevel() >= FeatureLevels.VERSION_1_1) {
+            index.beginEpoch();
+        }
         for (ShardRouting copy : index.copies(primary.getShard()).toList()) {
             if (copy.getSearchOnly() && ShardCopies.isActive(copy)) {
                 index.replaceAll(RoutingChanges.removeCopy(

@@ -1,12 +1,15 @@
 package io.diagon.master.index;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.FeatureLevels;
+import io.diagon.cluster.Replacements;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.Snapshots;
 import io.diagon.index.DocumentRouter;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.lifecycle.Replacement;
 import io.diagon.protocol.lifecycle.Split;
 import io.diagon.protocol.lifecycle.SplitReport;
 import io.diagon.protocol.record.ClusterRecord;
@@ -205,7 +208,7 @@ public final class InPlaceSplit {
      * during the split.
      */
     private static Decision replace(ClusterState state, IndexMetadata source, IndexMetadata target, long nowMillis) {
-        IndexMetadata next = source.toBuilder()
+        IndexMetadata.Builder next = source.toBuilder()
                 .setUuid(target.getUuid())
                 .clearSplit()
                 .setNumberOfShards(target.getNumberOfShards())
@@ -215,8 +218,15 @@ public final class InPlaceSplit {
                 .clearInSync()
                 .addAllInSync(target.getInSyncList())
                 .clearUploads()
-                .putAllUploads(target.getUploadsMap())
-                .build();
+                .putAllUploads(target.getUploadsMap());
+        if (state.featureLevel() >= FeatureLevels.VERSION_1_1) {
+            Replacement step = Replacement.newBuilder()
+                    .setSourceUuid(source.getUuid())
+                    .setTargetUuid(target.getUuid())
+                    .setTargetShards(target.getNumberOfShards())
+                    .build();
+            next.clearReplacements().addAllReplacements(Replacements.with(source, step));
+        }
         Map<String, String> settings = new HashMap<>(source.getSettingsMap());
         Stream.of(IndexSettings.SHARDS, IndexSettings.ROUTING_SHARDS)
                 .forEach(setting -> settings.put(setting.name(), target.getSettingsOrThrow(setting.name())));
@@ -224,6 +234,6 @@ public final class InPlaceSplit {
                 state,
                 List.of(
                         _ -> with(source, split(Split.Phase.RETIRED, target.getUuid(), nowMillis)),
-                        _ -> new Decision(IndexChanges.withSettings(state, next, settings, nowMillis))));
+                        _ -> new Decision(IndexChanges.withSettings(state, next.build(), settings, nowMillis))));
     }
 }

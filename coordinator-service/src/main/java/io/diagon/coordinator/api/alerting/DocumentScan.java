@@ -21,7 +21,6 @@ import io.diagon.protocol.jobs.IndexPosition;
 import io.diagon.protocol.jobs.ScanProgress;
 import io.diagon.protocol.search.FetchedDocument;
 import io.diagon.settings.IndexSettings;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.Comparator;
@@ -36,9 +35,6 @@ import java.util.Map;
 final class DocumentScan implements AutoCloseable {
     private static final int PAGE_SIZE = 1000;
     private static final int PAGE_SIZE_WITH_SOURCES = 100;
-
-    /** Between the master, which dates an index, and the coordinator, which dates a monitor. */
-    private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
 
     /** A run ends after so many bytes of findings. With their alerts, they fit into the state of a monitor. */
     private static final int MAX_BYTES = 512 << 10;
@@ -101,28 +97,13 @@ final class DocumentScan implements AutoCloseable {
                 .build();
     }
 
-    /** The documents of a restored index are not new. Neither are those of one that the last edit could not read. */
-    private NewDocuments.Positions resume(NewDocuments.Positions known, long editMillis) {
-        return NewDocuments.Positions.of(documents.indices(), (index, shard) -> {
-            IndexPosition old = known.byName().get(index.getName());
-            long present = documents.present().in(index, shard);
-            if (old == null || old.getCreationMillis() != index.getCreationMillis()) {
-                return index.getCreationMillis() < editMillis - CLOCK_SKEW.toMillis() ? present : 0;
-            }
-            if (old.getUuid().equals(index.getUuid()) || old.getOperationsCount() < index.getNumberOfShards()) {
-                return known.in(index, shard);
-            }
-            return Math.min(present, old.getOperations(shard * old.getOperationsCount() / index.getNumberOfShards()));
-        });
-    }
-
     /**
      * @param editMillis when the monitor was last stored
      * @param state an index that is closed or forbidden for a while keeps its position as long as it exists
      */
     Result scan(ScanProgress before, long editMillis, boolean readsSources, ClusterState state) {
         NewDocuments.Positions known = NewDocuments.Positions.of(before.getPositionsList());
-        NewDocuments.Positions from = resume(known, editMillis);
+        NewDocuments.Positions from = documents.resume(known, editMillis);
         Map<String, IndexPosition> after = new HashMap<>(
                 Maps.filterKeys(known.byName(), name -> state.indices().containsKey(name)));
         List<Finding> findings = new ArrayList<>();

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.api.lifecycle;
 
+import com.google.common.collect.Iterables;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardKey;
 import io.diagon.coordinator.api.tasks.TaskRunner;
@@ -186,12 +187,7 @@ final class ResizeEndpoint implements RestEndpoint {
                     "a split without a target takes exactly the setting index.number_of_shards");
         }
         commands.execute(
-                ClusterCommand.newBuilder()
-                        .setResize(ResizeCommand.newBuilder()
-                                .setType(ResizeCommand.Type.SPLIT)
-                                .setSourceUuid(source.getUuid())
-                                .setTarget(CreateIndexCommand.newBuilder().putAllSettings(settings))),
-                TimeoutParameters.master(request));
+                splitInPlace(source, Iterables.getOnlyElement(settings.values())), TimeoutParameters.master(request));
         return tasks.run(request, ACTION, "split of [" + source.getName() + "]", json -> {}, task -> {
             commands.await(
                     state -> split(state, source)
@@ -209,6 +205,14 @@ final class ResizeEndpoint implements RestEndpoint {
             }
             return done(source.getName(), split.getPhase() == Split.Phase.RETIRED);
         });
+    }
+
+    static ClusterCommand.Builder splitInPlace(IndexMetadata source, String shards) {
+        return ClusterCommand.newBuilder()
+                .setResize(ResizeCommand.newBuilder()
+                        .setType(ResizeCommand.Type.SPLIT)
+                        .setSourceUuid(source.getUuid())
+                        .setTarget(CreateIndexCommand.newBuilder().putSettings(IndexSettings.SHARDS.name(), shards)));
     }
 
     private static Optional<Split> split(ClusterState state, IndexMetadata source) {

@@ -7,6 +7,7 @@ public enum Action {
     SEARCH_TEMPLATE(Scope.INDEX, "indices:data/read/search/template"),
     RENDER_TEMPLATE(Scope.INDEX, "indices:data/read/search/template/render"),
     GET(Scope.INDEX, "indices:data/read/get"),
+    CHANGES(Scope.INDEX, "indices:data/read/changes"),
     TERM_VECTORS(Scope.INDEX, "indices:data/read/tv"),
     EXPLAIN(Scope.INDEX, "indices:data/read/explain"),
     RANK_EVAL(Scope.INDEX, "indices:data/read/rank_eval"),
@@ -292,12 +293,19 @@ public enum Action {
 
     /**
      * Whether the action could reveal or overwrite hidden data: by a script, a {@code copy_to}, a default pipeline, an
-     * alias or a copy of the index.
+     * alias, a copy of the index or its log.
      */
     boolean needsWholeIndex() {
         return switch (this) {
-            case UPDATE, UPDATE_BY_QUERY, PUT_MAPPING, PUT_SETTINGS, CHANGE_ALIASES, RESIZE, ROLLOVER, MANAGE_INDEX ->
-                true;
+            case UPDATE,
+                    UPDATE_BY_QUERY,
+                    PUT_MAPPING,
+                    PUT_SETTINGS,
+                    CHANGE_ALIASES,
+                    RESIZE,
+                    ROLLOVER,
+                    MANAGE_INDEX,
+                    CHANGES -> true;
             default -> false;
         };
     }

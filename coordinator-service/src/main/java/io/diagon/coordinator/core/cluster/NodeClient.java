@@ -11,6 +11,8 @@ import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
 import io.diagon.memory.LargeMessages;
 import io.diagon.memory.RequestScope;
+import io.diagon.protocol.changes.AwaitChangesRequest;
+import io.diagon.protocol.changes.AwaitChangesResponse;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.node.NodeBulkRequest;
@@ -159,6 +161,29 @@ public final class NodeClient {
     /** Starts a call that opens the readers of a scroll or a point in time. */
     public NodeCall<NodeResponse> openReaders(Node node, OpenReadersRequest request, boolean hasOtherCopies) {
         return search(node, ShardSearchServiceGrpc.getOpenReadersMethod(), request, hasOtherCopies, _ -> null);
+    }
+
+    /**
+     * Returns when a node answers that it has changes, when a call fails, or when all calls have ended. No circuit
+     * breaker counts these calls, because their time tells nothing about the node.
+     */
+    public boolean awaitChanges(Map<Node, AwaitChangesRequest> requests, Duration limit) {
+        CompletableFuture<Boolean> changed = new CompletableFuture<>();
+        List<NodeCall<AwaitChangesResponse>> calls = requests.entrySet().stream()
+                .map(each ->
+                        start(each.getKey(), ShardWriteServiceGrpc.getAwaitChangesMethod(), each.getValue(), limit))
+                .toList();
+        var _ = CompletableFuture.allOf(calls.stream()
+                        .map(call -> call.response()
+                                .handle((response, failure) ->
+                                        (failure != null || response.getHasChanges()) && changed.complete(true)))
+                        .toArray(CompletableFuture<?>[]::new))
+                .thenRun(() -> changed.complete(false));
+        try {
+            return changed.join();
+        } finally {
+            calls.forEach(NodeCall::cancel);
+        }
     }
 
     /** The response to a call, or its failure. */

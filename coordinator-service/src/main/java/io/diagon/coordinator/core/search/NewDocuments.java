@@ -2,6 +2,7 @@ package io.diagon.coordinator.core.search;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import io.diagon.cluster.Replacements;
 import io.diagon.cluster.ShardKey;
 import io.diagon.cluster.Uploads;
 import io.diagon.coordinator.core.search.fanout.PlannedShard;
@@ -17,14 +18,17 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.jobs.IndexPosition;
+import io.diagon.protocol.lifecycle.Replacement;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.query.RangeQuery;
 import io.diagon.protocol.search.SearchContext;
 import io.diagon.protocol.search.ShardSearchRequest;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.ToLongBiFunction;
@@ -42,6 +46,9 @@ public final class NewDocuments implements AutoCloseable {
     /** For all its searches. A replica of an idle shard may lack operations, and pipelines are for clients. */
     public static final SearchOptions OPTIONS =
             SearchOptions.ALL_SHARDS.withPipeline(PipelineChoice.NONE).withPreference("_primary");
+
+    /** Between the master, which dates an index, and the coordinator, which dates a reader. */
+    private static final Duration CLOCK_SKEW = Duration.ofMinutes(1);
 
     private final Searches searches;
     private final SearchPhases phases;
@@ -70,16 +77,24 @@ public final class NewDocuments implements AutoCloseable {
                             .build()));
         }
 
-        /** The shards of a split continue the sequence numbers of their parent, so they inherit its position. */
+        /** Follows the splits of the index. */
         public long in(IndexMetadata index, int shard) {
+            return follow(index).map(operations -> operations.get(shard)).orElse(0L);
+        }
+
+        /** By shard; empty if the index does not continue a known one. */
+        private Optional<List<Long>> follow(IndexMetadata index) {
             IndexPosition known = byName.getOrDefault(index.getName(), IndexPosition.getDefaultInstance());
-            int before = known.getOperationsCount();
-            int now = index.getNumberOfShards();
-            boolean isSplit = known.getCreationMillis() == index.getCreationMillis()
-                    && before > 0
-                    && now > before
-                    && now % before == 0;
-            return isSplit || known.getUuid().equals(index.getUuid()) ? known.getOperations(shard / (now / before)) : 0;
+            return Replacements.since(known.getUuid(), index)
+                    .filter(_ -> known.getOperationsCount() > 0)
+                    .map(steps -> {
+                        List<Long> operations = known.getOperationsList();
+                        for (Replacement step : steps) {
+                            operations = Replacements.inherited(operations, step);
+                        }
+                        return operations;
+                    })
+                    .filter(operations -> operations.size() == index.getNumberOfShards());
         }
 
         /** Whether no operation of the index is before these positions. */
@@ -124,6 +139,24 @@ public final class NewDocuments implements AutoCloseable {
     /** The readers have all operations before these positions. After a failover, they may be lower than before. */
     public Positions present() {
         return present;
+    }
+
+    /**
+     * Where a reader continues that wants only documents after its start. Those of a restored index are not new.
+     * Neither are those of an old index that the reader could not see before.
+     */
+    public Positions resume(Positions known, long startMillis) {
+        return Positions.of(indices(), (index, shard) -> {
+            IndexPosition old = known.byName().get(index.getName());
+            long end = present.in(index, shard);
+            if (old == null || old.getCreationMillis() != index.getCreationMillis() || old.getOperationsCount() == 0) {
+                return index.getCreationMillis() < startMillis - CLOCK_SKEW.toMillis() ? end : 0;
+            }
+            int parent = shard * old.getOperationsCount() / index.getNumberOfShards();
+            return known.follow(index)
+                    .map(operations -> operations.get(shard))
+                    .orElseGet(() -> Math.min(end, old.getOperations(parent)));
+        });
     }
 
     /** Searches all documents in some of the {@link #indices}. It fails unless its response is complete. */

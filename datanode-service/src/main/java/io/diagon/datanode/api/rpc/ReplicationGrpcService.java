@@ -120,8 +120,8 @@ public final class ReplicationGrpcService extends ReplicationServiceGrpc.Replica
             switch (request.getKindCase()) {
                 case OPEN -> send(ReplicateResponse.newBuilder().setOpened(progress(session.open(request.getOpen()))));
                 case APPEND -> {
-                    LongSupplier checkpoint = session.append(request.getAppend());
-                    answerLater(() -> ReplicateResponse.newBuilder().setAppended(progress(checkpoint.getAsLong())));
+                    Supplier<CopyProgress> progress = session.append(request.getAppend());
+                    answerLater(() -> ReplicateResponse.newBuilder().setAppended(progress.get()));
                 }
                 case OFFER ->
                     send(ReplicateResponse.newBuilder()

@@ -1,5 +1,10 @@
 package io.diagon.datanode.api.rpc;
 
+import io.diagon.protocol.changes.AwaitChangesRequest;
+import io.diagon.protocol.changes.AwaitChangesResponse;
+import io.diagon.datanode.api.changes.ChangeReader;
+import io.diagon.protocol.changes.ReadChangesRequest;
+import io.diagon.protocol.changes.ReadChangesResponse;
 import io.diagon.cluster.ClusterState;
 import io.diagon.datanode.api.write.PrimaryWriter;
 import io.diagon.datanode.api.write.ShardReader;
@@ -29,10 +34,11 @@ import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** Bulk and get requests from coordinators. */
+/** Bulks, gets and reads of changes from coordinators. */
 public final class ShardWriteGrpcService extends ShardWriteServiceGrpc.ShardWriteServiceImplBase {
     private final PrimaryWriter writer;
     private final ShardReader reader;
+    private final ChangeReader changes;
     private final Executor executor;
     private final RequestBreaker breaker;
     private final Supplier<ClusterState> state;
@@ -41,6 +47,7 @@ public final class ShardWriteGrpcService extends ShardWriteServiceGrpc.ShardWrit
     public ShardWriteGrpcService(
             PrimaryWriter writer,
             ShardReader reader,
+            ChangeReader changes,
             Executor executor,
             RequestBreaker breaker,
             Supplier<ClusterState> state) {
@@ -48,6 +55,7 @@ public final class ShardWriteGrpcService extends ShardWriteServiceGrpc.ShardWrit
         this.breaker = breaker;
         this.writer = writer;
         this.reader = reader;
+        this.changes = changes;
         this.executor = executor;
     }
 
@@ -122,5 +130,20 @@ public final class ShardWriteGrpcService extends ShardWriteServiceGrpc.ShardWrit
             }
             return results;
         });
+    }
+
+    @Override
+    public void readChanges(ReadChangesRequest request, StreamObserver<ReadChangesResponse> observer) {
+        Calls.answerLater(
+                observer,
+                breaker,
+                request,
+                request.getUser(),
+                memory -> CompletableFuture.completedFuture(changes.read(request, memory)));
+    }
+
+    @Override
+    public void awaitChanges(AwaitChangesRequest request, StreamObserver<AwaitChangesResponse> observer) {
+        Calls.answer(observer, () -> changes.await(request));
     }
 }

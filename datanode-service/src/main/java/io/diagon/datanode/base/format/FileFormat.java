@@ -40,6 +40,11 @@ public enum FileFormat {
         return featureLevel >= 2;
     }
 
+    /** Whether new records of translogs have {@code LogRecord.millis}. */
+    public static boolean logsTimes() {
+        return featureLevel >= 2;
+    }
+
     /** Whether the record of a salvage has {@code SalvageRecord.committed}. */
     public static boolean recordsSalvageCommit() {
         return featureLevel >= 2;

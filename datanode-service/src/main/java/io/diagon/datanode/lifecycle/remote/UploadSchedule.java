@@ -89,6 +89,8 @@ final class UploadSchedule {
             behindSince = System.nanoTime();
         }
         boolean isQuiet = hasMaster && !idleAfter.isNegative() && isQuietFor(idleAfter);
+        // The repository lacks the retained log, so the shard needs its replicas until that has expired.
+        boolean mayLoseReplicas = isQuiet && isQuietFor(shard.settings().history().retention());
         Manifest manifest = uploader.recorded();
         shard.remote().resume();
         ShardView view = shard.engine().describe();
@@ -109,7 +111,7 @@ final class UploadSchedule {
             agingSince = System.nanoTime();
         }
         // An idle shard sends no views, so a refresh would return before the search replicas have its view.
-        if (isQuiet
+        if (mayLoseReplicas
                 && pool.callFor(shard.owner(), scrub::mayBecomeIdle)
                 && !group.views().hasWaiters()) {
             idleIndex = index;

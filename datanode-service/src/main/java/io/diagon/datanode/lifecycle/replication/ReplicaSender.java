@@ -132,12 +132,14 @@ final class ReplicaSender implements Runnable {
 
     private void sendRecords(ReplicaStream stream, ViewSender views, long first) {
         LogCursor cursor = group.shard().translog().cursor();
+        RetainedLogSender retained = new RetainedLogSender(group.shard());
         AppendOperations sent = AppendOperations.getDefaultInstance();
         long next = first;
         int window = BATCHES_UNDER_WAY;
         while (!closed) {
             for (ReplicateResponse answer = stream.poll(); answer != null; answer = stream.poll()) {
                 group.advanceCheckpoint(allocationId, answer.getAppended().getLocalCheckpoint());
+                retained.onAnswer(answer.getAppended());
             }
             ShardView installed = views.installed();
             if (installed != null) {
@@ -161,8 +163,10 @@ final class ReplicaSender implements Runnable {
             }
             List<LogRecord> records =
                     isSearchOnly ? List.of() : group.shard().maintenance().guarded(() -> read(cursor, from));
-            AppendOperations state = AppendOperations.newBuilder()
-                    .setGlobalCheckpoint(group.globalCheckpoint())
+            AppendOperations.Builder header = AppendOperations.newBuilder();
+            retained.range().filter(_ -> !isSearchOnly).ifPresent(header::setRetained);
+            List<LogRecord> missing = retained.nextPart();
+            AppendOperations state = header.setGlobalCheckpoint(group.globalCheckpoint())
                     .setInSync(sent.getInSync()
                             || (!isTrimmed
                                     && views.isClose()
@@ -173,12 +177,12 @@ final class ReplicaSender implements Runnable {
                     .setStale(views.isStale())
                     .build();
             boolean hasNews = from > next || (!state.equals(sent) && stream.underWay() == 0);
-            if (records.isEmpty() && !hasNews) {
+            if (records.isEmpty() && missing.isEmpty() && !hasNews) {
                 stream.await(); // if the log was trimmed, the next view has these operations
                 continue;
             }
             stream.send(
-                    ReplicateRequest.newBuilder().setAppend(state.toBuilder().addAllRecords(records)));
+                    ReplicateRequest.newBuilder().setAppend(state.toBuilder().addAllRecords(records).addAllMissingRecords(missing)));
             next = records.isEmpty() ? from : LogRecords.lastSeqNo(records.getLast()) + 1;
             sent = state;
             // The network buffers hold one huge document at a time.

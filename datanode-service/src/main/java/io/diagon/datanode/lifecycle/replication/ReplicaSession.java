@@ -1,5 +1,10 @@
 package io.diagon.datanode.lifecycle.replication;
 
+import io.diagon.protocol.replication.CopyProgress;
+import java.util.OptionalLong;
+import io.diagon.datanode.storage.translog.RetainedLog;
+import io.diagon.protocol.replication.RetainedRange;
+import io.diagon.datanode.storage.shard.ShardState;
 import io.diagon.datanode.base.admission.WorkerPool;
 import io.diagon.datanode.base.disk.DiskSpace;
 import io.diagon.datanode.storage.shard.IndexShard;
@@ -49,6 +54,9 @@ public final class ReplicaSession {
 
     /** The segments that the copy lacks for its first view. Only they count as its recovery. */
     private Set<String> recovering = Set.of();
+
+    /** The retained log of the copy has all of this range of its primary. */
+    private @Nullable RetainedRange filled;
 
     private long recoveredBytes;
     private int recoveredFiles;
@@ -113,10 +121,10 @@ public final class ReplicaSession {
         }
     }
 
-    /** Logs the records. The result syncs the log if the index asks for it, and returns the local checkpoint. */
-    public LongSupplier append(AppendOperations request) {
+    /** Logs the records. The result syncs the log if the index asks for it, and returns the answer. */
+    public Supplier<CopyProgress> append(AppendOperations request) {
         IndexShard copy = required(shard);
-        if (request.getRecordsCount() > 0) {
+        if (request.getRecordsCount() + request.getMissingRecordsCount() > 0) {
             // Fails before anything is written: the primary continues without this copy, which recovers later.
             diskSpace.requireFree(request.getSerializedSize());
         }
@@ -136,7 +144,10 @@ public final class ReplicaSession {
             copy.recovery().replayed(checkpoint - position.maxSeqNo());
             copy.replicationState().globalCheckpoint().advance(Math.min(request.getGlobalCheckpoint(), checkpoint));
             copy.replicaView().setStale(request.getStale());
-            if (request.getInSync()) {
+            CopyProgress.Builder progress = CopyProgress.newBuilder().setLocalCheckpoint(checkpoint);
+            fillRetainedLog(copy, request).ifPresent(progress::setMissingSeqNo);
+            // The masters may promote a started copy, so it first needs the retained log.
+            if (request.getInSync() && (!progress.hasMissingSeqNo() || copy.state() == ShardState.STARTED)) {
                 copy.markInSync(term);
             }
             long end = open.translog().position(); // an answer also confirms the records of earlier requests
@@ -144,9 +155,21 @@ public final class ReplicaSession {
                 if (copy.settings().syncEveryRequest()) {
                     open.translog().sync(end);
                 }
-                return checkpoint;
+                return progress.build();
             });
         });
+    }
+
+    /** Returns the next operation that the retained log lacks. Until the copy starts, each view may add a gap. */
+    private OptionalLong fillRetainedLog(IndexShard copy, AppendOperations request) {
+        if (!request.hasRetained() || (request.getRetained().equals(filled) && copy.state() == ShardState.STARTED)) {
+            return OptionalLong.empty();
+        }
+        RetainedLog log = copy.retainedLog();
+        log.follow(copy.settings().history());
+        OptionalLong missing = log.fill(request.getRetained(), request.getMissingRecordsList());
+        filled = missing.isEmpty() && log.isOn() ? request.getRetained() : null;
+        return missing;
     }
 
     /** Returns the names of the segments that the copy lacks. */

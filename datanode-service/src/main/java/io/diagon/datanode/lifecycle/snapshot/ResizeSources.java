@@ -62,6 +62,13 @@ record ResizeSources(
                         commits.getLast().directory().toAbsolutePath().toString());
             }
             NativeShardEngine.combine(request.build());
+            if (index.hasSplit()) {
+                int parent = DocumentRouter.overlapping(index, number, source).getFirst();
+                shard.retainedLog()
+                        .inherit(
+                                node.shards().get(ShardKey.id(source, parent)).retainedLog(),
+                                NativeShardEngine.describeCommit(directory).getCheckpoint());
+            }
             IndexMetadata newest = node.state()
                     .get()
                     .indexByUuid(source.getUuid())

@@ -1,5 +1,7 @@
 package io.diagon.datanode.storage.shard;
 
+import java.util.HashMap;
+import java.util.Map;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.time.Duration;
@@ -10,6 +12,7 @@ import java.time.Duration;
  */
 public final class GlobalCheckpoint {
     private volatile long seqNo = -1;
+    private final Map<Runnable, Long> listeners = new HashMap<>();
     private int waiters;
     private boolean isClosed;
 
@@ -23,7 +26,30 @@ public final class GlobalCheckpoint {
         if (checkpoint > seqNo) {
             seqNo = checkpoint;
             notifyAll();
+            if (!listeners.isEmpty()) {
+                listeners.forEach(this::runIfReached);
+            }
         }
+    }
+
+    private void runIfReached(Runnable listener, long wanted) {
+        if (seqNo >= wanted || isClosed) {
+            listener.run();
+        }
+    }
+
+    /**
+     * Runs the listener whenever the checkpoint has reached the sequence number, or the shard has closed. The listener
+     * must not block. Unlike {@link #await}, it makes the primary remove no copy.
+     */
+    public synchronized void addListener(long wanted, Runnable listener) {
+        listeners.put(listener, wanted);
+        runIfReached(listener, wanted);
+    }
+
+    /** Does nothing for an unknown listener. */
+    public synchronized void removeListener(Runnable listener) {
+        listeners.remove(listener);
     }
 
     /** Returns whether the checkpoint has reached the sequence number in time. Fails if the shard closes first. */
@@ -48,5 +74,6 @@ public final class GlobalCheckpoint {
     synchronized void close() {
         isClosed = true;
         notifyAll();
+        listeners.forEach(this::runIfReached);
     }
 }

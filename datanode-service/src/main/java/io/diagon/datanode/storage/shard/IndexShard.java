@@ -1,5 +1,6 @@
 package io.diagon.datanode.storage.shard;
 
+import io.diagon.datanode.storage.translog.RetainedLog;
 import io.diagon.cluster.ShardKey;
 import io.diagon.datanode.base.recovery.RecoveryProgress;
 import io.diagon.datanode.storage.translog.Translog;
@@ -62,6 +63,7 @@ public final class IndexShard {
     private volatile IndexMetadata appliedIndex;
     private volatile boolean isRefusedByMarker;
     private volatile @Nullable OpenedShard opened;
+    private volatile @Nullable RetainedLog retainedLog;
     private volatile CompletableFuture<Void> wiped = CompletableFuture.completedFuture(null);
 
     private volatile ShardObserver observer = ShardObserver.NONE;
@@ -409,6 +411,31 @@ public final class IndexShard {
         return opened().translog();
     }
 
+    /** The copy has it as soon as it has opened its translog, and before its engine opens. */
+    public RetainedLog retainedLog() {
+        RetainedLog log = retainedLog;
+        if (log == null) {
+            throw lifecycle.notStarted();
+        }
+        return log;
+    }
+
+    void openRetainedLog(Translog translog) {
+        RetainedLog log = new RetainedLog(
+                translog,
+                () -> Math.max(
+                        replicationState.maxSeqNo(),
+                        replicationState.globalCheckpoint().get()));
+        retainedLog = log;
+        lifecycle.onClose(log::close);
+    }
+
+    /** Deletes the committed part of the translog, after the retained log has taken it. */
+    void trimLog(Translog translog, long committedSeqNo, long bytesForSplit) {
+        retainedLog().retain(committedSeqNo, settings.history());
+        translog.trim(committedSeqNo, bytesForSplit);
+    }
+
     /** Fails unless the shard is {@code STARTED}. */
     public ShardMaintenance maintenance() {
         return opened().maintenance();
@@ -468,7 +495,7 @@ public final class IndexShard {
         return replicaView;
     }
 
-    long retainedLogBytes() {
+    long logBytesForSplit() {
         return assignment().primary() ? settings.retentionBytes() : 0;
     }
 

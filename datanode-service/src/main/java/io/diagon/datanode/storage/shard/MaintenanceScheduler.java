@@ -1,5 +1,8 @@
 package io.diagon.datanode.storage.shard;
 
+import io.diagon.settings.ClusterSettings;
+import io.diagon.datanode.base.disk.DiskSpace;
+import io.diagon.datanode.storage.translog.RetainedLog;
 import io.diagon.cluster.ClusterState;
 import io.diagon.datanode.base.admission.ThreadPools;
 import io.diagon.datanode.base.admission.WorkerPool;
@@ -21,8 +24,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Starts the background maintenance of all open shards when it is due: refreshes at the interval of the index, commits
- * when the log is long or the shard is idle, syncs of logs that no write waits for, merges, and the closing of idle
- * logs. For each shard, one task of a kind runs at a time.
+ * when the log is long or the shard is idle, syncs of logs that no write waits for, merges, the closing of idle
+ * logs, and the expiry of retained ones. For each shard, one task of a kind runs at a time.
  */
 public final class MaintenanceScheduler {
     private static final Logger LOG = LoggerFactory.getLogger(MaintenanceScheduler.class);
@@ -31,6 +34,8 @@ public final class MaintenanceScheduler {
 
     private static final Duration MERGE_INTERVAL = Duration.ofSeconds(1);
     private static final Duration STATS_INTERVAL = Duration.ofSeconds(1);
+
+    private static final Duration EXPIRY_INTERVAL = Duration.ofSeconds(1);
 
     private static final Duration RELEASE_AFTER = Duration.ofSeconds(5);
 
@@ -46,7 +51,8 @@ public final class MaintenanceScheduler {
         /** Merges new segments while the other merge runs, or waits for those of other shards. */
         SMALL_MERGE,
         PRUNE_TOMBSTONES,
-        RELEASE
+        RELEASE,
+        EXPIRE_LOG
     }
 
     /** The runs of one kind of task for one shard. */
@@ -72,9 +78,11 @@ public final class MaintenanceScheduler {
     private final ShardRegistry registry;
     private final ThreadPools pools;
     private final Supplier<ClusterState> state;
+    private final DiskSpace disk;
     private final Map<IndexShard, Tasks> tasks = new HashMap<>();
 
-    public MaintenanceScheduler(ShardRegistry registry, ThreadPools pools, Supplier<ClusterState> state) {
+    public MaintenanceScheduler(ShardRegistry registry, ThreadPools pools, Supplier<ClusterState> state, DiskSpace disk) {
+        this.disk = disk;
         this.state = state;
         this.registry = registry;
         this.pools = pools;
@@ -104,6 +112,9 @@ public final class MaintenanceScheduler {
         Duration refresh = Objects.requireNonNullElse(settings.refreshInterval(), defaultRefresh);
         if (!refresh.isNegative() && work.refreshDue()) {
             run(shard, Kind.REFRESH, now, refresh, work::refresh);
+        }
+        if (settings.history().isOn() || shard.retainedLog().isOn()) {
+            run(shard, Kind.EXPIRE_LOG, now, EXPIRY_INTERVAL, () -> expireLog(shard));
         }
         long changes = work.changes();
         if (changes == own.settled) {
@@ -147,9 +158,26 @@ public final class MaintenanceScheduler {
         }
     }
 
+    /** Above the high watermark, the retained logs give way to the indices. */
+    private void expireLog(IndexShard shard) {
+        RetainedLog log = shard.retainedLog();
+        RetainedLog.Limits limits = shard.settings().history();
+        log.follow(limits);
+        long bytes = log.bytes();
+        if (bytes > 0) {
+            Map<String, String> cluster = state.get().settings();
+            long excess = ClusterSettings.DISK_ENABLED.in(cluster)
+                    ? ClusterSettings.DISK_HIGH.in(cluster).excessBytes(disk.totalBytes(), disk.freeBytes())
+                    : 0;
+            log.expire(
+                    System.currentTimeMillis() - limits.retention().toMillis(),
+                    Math.min(limits.maxBytes(), excess > 0 ? bytes - excess : Long.MAX_VALUE));
+        }
+    }
+
     private WorkerPool poolOf(Kind kind) {
         return switch (kind) {
-            case REFRESH, SYNC, STATS, RELEASE -> pools.maintenance();
+            case REFRESH, SYNC, STATS, RELEASE, EXPIRE_LOG -> pools.maintenance();
             case FLUSH, PRUNE_TOMBSTONES -> pools.flush();
             case MERGE -> pools.merge();
             case SMALL_MERGE -> pools.smallMerge();

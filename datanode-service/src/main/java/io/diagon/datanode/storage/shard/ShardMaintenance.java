@@ -188,7 +188,7 @@ public final class ShardMaintenance {
         try {
             shard.observer().flushed(timed(shard.counters().flush, () -> {
                 rollLog();
-                translog.trim(commit(), shard.retainedLogBytes());
+                shard.trimLog(translog, commit(), shard.logBytesForSplit());
                 return null;
             }));
         } finally {

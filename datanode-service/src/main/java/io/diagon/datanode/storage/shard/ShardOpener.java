@@ -94,6 +94,7 @@ final class ShardOpener {
         ShardEngine engine = null;
         try {
             shard.replicationState().resetMaxSeqNo(translog.stats().maxSeqNo());
+            shard.openRetainedLog(translog);
             engine = source.open(
                     shard,
                     index,
@@ -125,12 +126,12 @@ final class ShardOpener {
     }
 
     private void alignWithCommit(Translog translog, long committed) {
-        translog.trim(committed, shard.retainedLogBytes());
+        shard.trimLog(translog, committed, shard.logBytesForSplit());
         long last = translog.stats().maxSeqNo();
         if (last < committed) {
             // The commit came from a view that was ahead of the log. The next operation must not leave a gap.
             translog.roll();
-            translog.trim(committed, 0);
+            shard.trimLog(translog, committed, 0);
         } else if (last > committed && !translog.contains(committed + 1)) {
             throw LogReplay.gap(committed + 1);
         }

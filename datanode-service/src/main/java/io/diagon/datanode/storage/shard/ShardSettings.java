@@ -1,5 +1,6 @@
 package io.diagon.datanode.storage.shard;
 
+import io.diagon.datanode.storage.translog.RetainedLog;
 import io.diagon.engine.NativeGroups;
 import io.diagon.index.IndexSortSettings;
 import io.diagon.memory.Sender;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param syncInterval interval of syncs otherwise
  * @param flushThresholdBytes size of the uncommitted log that triggers a commit
  * @param retentionBytes size of the log that a primary keeps for a split
+ * @param history how long each copy keeps its log for the change feed
  * @param minInSync in-sync copies that a write needs, including the primary
  * @param maxFields limit of fields that documents may add to the mapping
  * @param maxDepth limit of levels of objects in documents
@@ -39,6 +41,7 @@ public record ShardSettings(
         boolean requestCache,
         int maxRefreshListeners,
         long retentionBytes,
+        RetainedLog.Limits history,
         int minInSync,
         int maxFields,
         int maxDepth,
@@ -74,6 +77,8 @@ public record ShardSettings(
                 IndexSettings.REQUESTS_CACHE.in(settings),
                 IndexSettings.MAX_REFRESH_LISTENERS.in(settings),
                 retentionBytes(index),
+                new RetainedLog.Limits(
+                        IndexSettings.HISTORY_RETENTION.in(settings), IndexSettings.HISTORY_MAX_SIZE.in(settings)),
                 IndexSettings.MIN_IN_SYNC.in(settings),
                 IndexSettings.TOTAL_FIELDS_LIMIT.in(settings),
                 IndexSettings.DEPTH_LIMIT.in(settings),

@@ -10,6 +10,7 @@ import java.nio.file.Path;
  * @param operationBytes size of the operations without compression
  * @param minSeqNo -1: no records
  * @param maxSeqNo -1: no records
+ * @param lastMillis the time of the last record; 0: none has one
  * @param sealed whether nothing more is written to the file
  */
 record Generation(
@@ -20,6 +21,7 @@ record Generation(
         long operationBytes,
         long minSeqNo,
         long maxSeqNo,
+        long lastMillis,
         boolean sealed) {
     private static final String PREFIX = "translog-";
     private static final String SUFFIX = ".tlog";
@@ -37,7 +39,7 @@ record Generation(
     }
 
     static Generation begun(long number, Path path) {
-        return new Generation(number, path, 0, RecordFormat.HEADER_BYTES, 0, -1, -1, false);
+        return new Generation(number, path, 0, RecordFormat.HEADER_BYTES, 0, -1, -1, 0, false);
     }
 
     Generation with(LogRecord record) {
@@ -49,15 +51,16 @@ record Generation(
                 operationBytes + record.getOperationBytes(),
                 minSeqNo < 0 ? record.getFirstSeqNo() : minSeqNo,
                 Math.max(maxSeqNo, LogRecords.lastSeqNo(record)),
+                record.getMillis(),
                 sealed);
     }
 
     Generation seal() {
-        return new Generation(number, path, operations, bytes, operationBytes, minSeqNo, maxSeqNo, true);
+        return new Generation(number, path, operations, bytes, operationBytes, minSeqNo, maxSeqNo, lastMillis, true);
     }
 
     Generation unseal() {
-        return new Generation(number, path, operations, bytes, operationBytes, minSeqNo, maxSeqNo, false);
+        return new Generation(number, path, operations, bytes, operationBytes, minSeqNo, maxSeqNo, lastMillis, false);
     }
 
     boolean empty() {

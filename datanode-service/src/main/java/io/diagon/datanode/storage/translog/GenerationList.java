@@ -20,6 +20,7 @@ final class GenerationList {
     private final Path directory;
     private final Deque<Generation> generations = new ArrayDeque<>();
     private long committedSeqNo = -1;
+    private long lastMillis;
 
     GenerationList(Path directory, long first) {
         this.directory = directory;
@@ -47,6 +48,7 @@ final class GenerationList {
                 generation = generation.unseal();
             }
             list.generations.add(generation);
+            list.advanceTime(generation.lastMillis());
         }
         return list;
     }
@@ -70,6 +72,16 @@ final class GenerationList {
     synchronized void grow(LogRecord record) {
         assert !current().sealed();
         generations.addLast(generations.removeLast().with(record));
+        advanceTime(record.getMillis());
+    }
+
+    /** No later record gets an earlier time, even if the clock is set back or the next primary has another one. */
+    synchronized long lastMillis() {
+        return lastMillis;
+    }
+
+    synchronized void advanceTime(long millis) {
+        lastMillis = Math.max(lastMillis, millis);
     }
 
     /** Makes a shorter version of a generation the current one. Returns the later ones, which it removes. */

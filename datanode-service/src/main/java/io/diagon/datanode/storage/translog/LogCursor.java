@@ -1,5 +1,8 @@
 package io.diagon.datanode.storage.translog;
 
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+import java.nio.file.Path;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.replication.LogRecord;
@@ -16,16 +19,21 @@ import java.util.function.IntConsumer;
 public final class LogCursor {
     private static final int BUFFER_BYTES = 8 * 1024;
 
-    private final GenerationList generations;
+    private final LongFunction<@Nullable Generation> files;
 
     /** Where the last read has ended. */
-    private long generation = -1;
+    private @Nullable Path path;
 
     private long position;
     private long next;
+    /** Where the last record of that read begins. A reader may have used only a part of it. */
+    private long lastPosition;
 
-    LogCursor(GenerationList generations) {
-        this.generations = generations;
+    private long lastFirstSeqNo;
+
+    /** @param files finds the file with a sequence number */
+    LogCursor(LongFunction<@Nullable Generation> files) {
+        this.files = files;
     }
 
     /**
@@ -38,31 +46,55 @@ public final class LogCursor {
 
     /** @param beforeRecord gets the bytes of each record before it goes to the heap, and may wait */
     public List<LogRecord> read(long seqNo, long operationBytes, IntConsumer beforeRecord) {
-        Generation holding = generations.holding(seqNo);
+        return readWhole(seqNo, Long.MAX_VALUE, operationBytes, beforeRecord).stream()
+                .flatMap(record -> LogRecords.slice(record, seqNo, Long.MAX_VALUE).stream())
+                .toList();
+    }
+
+    /** Cuts no record, so the first may begin before the range and the last may end after it. */
+    List<LogRecord> readWhole(long first, long last, long operationBytes, IntConsumer beforeRecord) {
+        Generation holding = files.apply(first);
         if (holding == null) {
             return List.of();
         }
-        if (holding.number() != generation || seqNo < next) {
-            generation = holding.number();
-            position = RecordFormat.HEADER_BYTES;
-        }
+        seek(holding, first);
         try (RandomAccessFile file = new RandomAccessFile(holding.path().toFile(), "r")) {
             file.seek(position);
             DataInputStream input =
                     new DataInputStream(new BufferedInputStream(new FileInputStream(file.getFD()), BUFFER_BYTES));
             List<LogRecord> records = new ArrayList<>();
-            for (long bytes = 0; position < holding.bytes() && bytes < operationBytes; ) {
+            for (long bytes = 0; next <= Math.min(last, holding.maxSeqNo()) && bytes < operationBytes; ) {
                 LogRecord record = nextRecord(input, holding, beforeRecord);
-                LogRecords.slice(record, seqNo, Long.MAX_VALUE).ifPresent(records::add);
-                bytes += records.isEmpty() ? 0 : record.getOperationBytes();
+                if (next > first) {
+                    records.add(record);
+                    bytes += record.getOperationBytes();
+                }
             }
             return records;
         } catch (IOException e) {
-            if (generations.holding(seqNo) == null) {
-                return List.of(); // it was trimmed meanwhile
+            Generation now = files.apply(first);
+            if (now == null || !now.path().equals(holding.path())) { // it was trimmed or moved meanwhile
+                return readWhole(first, last, operationBytes, beforeRecord);
             }
             throw new SearchException(ErrorCode.IO, "translog can not be read [" + holding.path() + "]", e);
         }
+    }
+
+    private void seek(Generation holding, long seqNo) {
+        if (!holding.path().equals(path) || seqNo < lastFirstSeqNo) {
+            path = holding.path();
+            lastPosition = RecordFormat.HEADER_BYTES;
+            lastFirstSeqNo = holding.minSeqNo();
+        } else if (seqNo >= next) {
+            return;
+        }
+        position = lastPosition;
+        next = lastFirstSeqNo;
+    }
+
+    /** Whether a read from the sequence number on skips no record. */
+    boolean isAt(long seqNo) {
+        return lastFirstSeqNo <= seqNo && seqNo <= next;
     }
 
     private LogRecord nextRecord(DataInputStream input, Generation holding, IntConsumer beforeRecord)
@@ -76,6 +108,8 @@ public final class LogCursor {
                     ErrorCode.CORRUPT_INDEX, "translog is damaged [" + holding.path() + ", " + position + "]");
         }
         LogRecord record = RecordFormat.decode(payload);
+        lastPosition = position;
+        lastFirstSeqNo = record.getFirstSeqNo();
         position += RecordFormat.bytes(record);
         next = LogRecords.lastSeqNo(record) + 1;
         return record;

@@ -29,8 +29,8 @@ public final class LogRecords {
 
     private LogRecords() {}
 
-    /** Returns the records of operations with consecutive sequence numbers. */
-    public static List<LogRecord> of(List<WriteOperation> operations) {
+    /** Returns the records of operations with consecutive sequence numbers. The time may be 0. */
+    public static List<LogRecord> of(List<WriteOperation> operations, long millis) {
         List<LogRecord> records = new ArrayList<>();
         for (int from = 0, to = 0; from < operations.size(); from = to) {
             int bytes = 0;
@@ -39,15 +39,15 @@ public final class LogRecords {
             } while (to < operations.size()
                     && bytes + CodedOutputStream.computeMessageSizeNoTag(operations.get(to)) <= MAX_FRAME_BYTES);
             if (bytes < MIN_FRAME_BYTES) {
-                operations.subList(from, to).forEach(operation -> records.add(encode(List.of(operation))));
+                operations.subList(from, to).forEach(operation -> records.add(encode(List.of(operation), millis)));
             } else {
-                records.add(encode(operations.subList(from, to)));
+                records.add(encode(operations.subList(from, to), millis));
             }
         }
         return records;
     }
 
-    private static LogRecord encode(List<WriteOperation> operations) {
+    private static LogRecord encode(List<WriteOperation> operations, long millis) {
         assert operations.getLast().getSeqNo() - operations.getFirst().getSeqNo() == operations.size() - 1
                 : "sequence numbers must be consecutive";
         int size = 0;
@@ -69,6 +69,7 @@ public final class LogRecords {
                 .setOperations(operations.size())
                 .setOperationBytes(bytes.length)
                 .setFirstSeqNo(operations.getFirst().getSeqNo())
+                .setMillis(millis)
                 .setCompressed(isCompressed)
                 .setContent(isCompressed ? Zstd.compress(content) : content)
                 .build();
@@ -110,6 +111,6 @@ public final class LogRecords {
         return Optional.of(
                 to - from == record.getOperations()
                         ? record
-                        : encode(operations(record).subList((int) from, (int) to)));
+                        : encode(operations(record).subList((int) from, (int) to), record.getMillis()));
     }
 }

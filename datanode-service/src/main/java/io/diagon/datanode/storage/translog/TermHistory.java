@@ -54,6 +54,15 @@ public record TermHistory(List<TermStart> starts) {
                 : Math.min(maxSeqNo, starts.get(index + 1).getFirstSeqNo() - 1);
     }
 
+    /** The term in which the operation was written; 0: unknown. */
+    public long termOf(long seqNo) {
+        return starts.reversed().stream()
+                .filter(start -> start.getFirstSeqNo() <= seqNo)
+                .mapToLong(TermStart::getTerm)
+                .findFirst()
+                .orElse(0);
+    }
+
     /** The last term; 0: none. */
     public long lastTerm() {
         return starts.isEmpty() ? 0 : starts.get(starts.size() - 1).getTerm();

@@ -1,5 +1,6 @@
 package io.diagon.datanode.storage.translog;
 
+import io.diagon.datanode.base.format.FileFormat;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.files.DurableFiles;
@@ -100,7 +101,8 @@ public final class Translog implements Closeable {
 
     /** Appends the operations in order. They are durable after a {@link #sync} with the returned position. */
     public long append(List<WriteOperation> operations) {
-        return appendRecords(LogRecords.of(operations));
+        long millis = FileFormat.logsTimes() ? Math.max(System.currentTimeMillis(), generations.lastMillis()) : 0;
+        return appendRecords(LogRecords.of(operations, millis));
     }
 
     /** Like {@link #append}, for the records of another log. */
@@ -334,7 +336,15 @@ public final class Translog implements Closeable {
 
     /** A new reader for one thread. It needs no closing, and appends may continue meanwhile. */
     public LogCursor cursor() {
-        return new LogCursor(generations);
+        return new LogCursor(generations::holding);
+    }
+
+    Path directory() {
+        return directory;
+    }
+
+    GenerationList generations() {
+        return generations;
     }
 
     /** The current size of the log, and of its uncommitted part. */

@@ -84,7 +84,7 @@ class ReplicaSessionTest {
         log.append(records(0, 2));
         install(offered(1), 5);
 
-        assertThat(log.append(records(2, 8)).getAsLong()).isEqualTo(7);
+        assertThat(log.append(records(2, 8)).get().getLocalCheckpoint()).isEqualTo(7);
         assertThat(copy.engine().stats().getCommittedSeqNo()).isEqualTo(4);
         assertThat(copy.translog().stats().operations()).isEqualTo(3);
     }
@@ -140,7 +140,7 @@ class ReplicaSessionTest {
         ReplicaSession stream = opened(1, 0);
         stream.append(records(0, 1));
 
-        assertThat(stream.append(records(1, 1)).getAsLong()).isZero();
+        assertThat(stream.append(records(1, 1)).get().getLocalCheckpoint()).isZero();
 
         for (int seed = 0; seed < 10; seed++) {
             RecordedDisk left = new RecordedDisk(Files.createDirectory(temporary.resolve("cut-" + seed)));
@@ -164,7 +164,7 @@ class ReplicaSessionTest {
     private static AppendOperations records(int from, int to) {
         return AppendOperations.newBuilder()
                 .setInSync(true)
-                .addAllRecords(LogRecords.of(operations(from, to)))
+                .addAllRecords(LogRecords.of(operations(from, to), 0))
                 .build();
     }
 

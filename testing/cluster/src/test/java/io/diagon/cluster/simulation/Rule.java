@@ -30,8 +30,14 @@ enum Rule {
             "datanode/storage/shard/ShardMaintenance", "if (!shard.assignment().searchOnly()) { flush(); }", ""),
     TRIM_ONLY_TO_THE_COMMIT(
             "datanode/storage/shard/ShardMaintenance",
-            "translog.trim(commit(),",
-            "translog.trim(Math.max(commit(), shard.replicationState().maxSeqNo()),"),
+            "shard.trimLog(translog, commit(),",
+            "shard.trimLog(translog, Math.max(commit(), shard.replicationState().maxSeqNo()),"),
+    FEED_ONLY_ACKNOWLEDGED_CHANGES(
+            "datanode/api/changes/ChangeReader",
+            "globalCheckpoint().get() + 1",
+            "maxSeqNo() + 1"),
+    COPY_THE_RETAINED_LOG(
+            "datanode/lifecycle/replication/ReplicaSession", ".ifPresent(progress::setMissingSeqNo)", ""),
     REPLAY_BEFORE_A_PROMOTION(
             "datanode/storage/shard/IndexShard", "new LogReplay(this, open, writes)::run", "() -> {}"),
     REFRESH_WAITS_FOR_THE_COPIES(

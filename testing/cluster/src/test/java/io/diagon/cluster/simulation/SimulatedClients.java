@@ -188,7 +188,7 @@ final class SimulatedClients {
         return documents.stream().noneMatch(GetResponse.Document::hasFailure);
     }
 
-    private static <T> Optional<T> call(
+    static <T> Optional<T> call(
             ClusterState known,
             ShardRouting copy,
             Function<ShardWriteServiceGrpc.ShardWriteServiceBlockingStub, T> call) {

@@ -36,6 +36,7 @@ final class SimulatedCluster {
     final List<SimulatedNode> nodes = new ArrayList<>();
     final History history = new History(this);
     final SimulatedClients clients = new SimulatedClients(this);
+    final SimulatedFeed feed = new SimulatedFeed(this);
     final Faults faults = new Faults(this);
 
     private final Scheduler time = Scheduler.current();
@@ -76,6 +77,9 @@ final class SimulatedCluster {
                     .putPersistent(ClusterSettings.SWEEP_INTERVAL.name(), "2s")
                     .putPersistent(ClusterSettings.SWEEP_GRACE_PERIOD.name(), time.pick(List.of("0s", "0s", "3s")))
                     .putPersistent(ClusterSettings.SCRUB_INTERVAL.name(), time.pick(List.of("7d", "7d", "5s"))));
+        } else if (time.chance(500)) {
+            index.putSettings(IndexSettings.HISTORY_RETENTION.name(), "1d")
+                    .putSettings(IndexSettings.TRANSLOG_FLUSH_THRESHOLD.name(), time.pick(List.of("200b", "512mb")));
         }
         time.sleep(200);
         execute(command -> command.setCreateIndex(index));

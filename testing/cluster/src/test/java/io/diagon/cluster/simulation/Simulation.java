@@ -72,6 +72,7 @@ final class Simulation {
         network.setFaulty(true);
         bucket.setFaulty(true);
         cluster.faults.start();
+        Thread.startVirtualThread(() -> cluster.feed.run(FAULTY_MILLIS));
         cluster.clients.run(FAULTY_MILLIS);
         note("FAULTS END");
         cluster.faults.stop();
@@ -81,6 +82,7 @@ final class Simulation {
         cluster.nodes.forEach(SimulatedNode::start);
         damage.requireRepairOrReport(cluster);
         cluster.requireRecovery();
+        cluster.feed.requireWholeLog();
         if (usesBucket && time.chance(200)) {
             mergeRemoteSegments(cluster);
         }

@@ -3,6 +3,7 @@ package io.diagon.testing.promises;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.testing.Poll;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import tools.jackson.databind.JsonNode;
@@ -53,7 +54,7 @@ public enum IndexState {
 
         @Override
         List<Refusal> refusals(boolean isCarried) {
-            return isCarried ? List.of(Refusal.ofReaders("guides/snapshots.md")) : List.of();
+            return isCarried ? List.of(Refusal.ofReaders("guides/snapshots.md"), Refusal.OF_CURSOR) : List.of();
         }
     },
     SHRUNK(Trait.ON_TWO_NODES) {
@@ -246,6 +247,7 @@ public enum IndexState {
         if (traits.contains(Trait.IDLES)) {
             index.set("remote_store.repository", index.cluster.repository());
             index.set("remote_store.idle_after", "500ms");
+            index.set("history.retention", "500ms");
             Poll.until(index.name + " is idle", index.shards::areIdle);
         }
     }
@@ -257,7 +259,14 @@ public enum IndexState {
 
     /** @param isCarried whether the request uses something from before the state */
     List<Refusal> refusals(boolean isCarried) {
-        return restartsNodes() ? List.of(Refusal.ofReaders("reference/failure-behaviour.md")) : List.of();
+        List<Refusal> refusals = new ArrayList<>();
+        if (restartsNodes()) {
+            refusals.add(Refusal.ofReaders("reference/failure-behaviour.md"));
+        }
+        if (isCarried && (traits.contains(Trait.IDLES) || this == WOKEN)) {
+            refusals.add(Refusal.OF_CURSOR); // the retention has passed
+        }
+        return refusals;
     }
 
     private static JsonNode primaries(TableIndex index) {

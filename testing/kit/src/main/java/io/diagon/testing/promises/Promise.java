@@ -4,6 +4,7 @@ import static io.diagon.testing.promises.TableIndex.assertHits;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.diagon.testing.FeedReader;
 import io.diagon.testing.Poll;
 import io.diagon.testing.RestClient;
 import io.diagon.testing.promises.TableIndex.Document;
@@ -194,6 +195,55 @@ public enum Promise {
                             .findValues("n"))
                     .map(JsonNode::asInt)
                     .containsExactlyInAnyOrderElementsOf(index.model.keySet());
+        }
+    },
+
+    CHANGES {
+        @Override
+        Runnable begin(TableIndex index) {
+            String name = index.name;
+            FeedReader reader = readAll(index);
+            return () -> {
+                if (name.equals(index.name)) {
+                    assertThat(reader.catchUp().sources())
+                            .containsExactlyInAnyOrderElementsOf(index.sources(_ -> true));
+                }
+            };
+        }
+
+        @Override
+        void check(TableIndex index) {
+            assertThat(readAll(index).sources()).containsExactlyInAnyOrderElementsOf(index.sources(_ -> true));
+        }
+
+        private FeedReader readAll(TableIndex index) {
+            return new FeedReader(path -> index.send("GET", path, ""), index.name, "all", 50).catchUp();
+        }
+    },
+    TAIL {
+        @Override
+        Runnable begin(TableIndex index) {
+            index.post("_refresh", "");
+            String name = index.name;
+            int last = index.model.lastKey();
+            String cursor = index.post("_tail", "").path("cursor").asString();
+            return () -> {
+                if (name.equals(index.name)) {
+                    assertThat(index.post("_tail?since=" + cursor, """
+                        {"query": {"range": {"n": {"gt": 4}}}}""").findValues("_source"))
+                            .containsExactlyInAnyOrderElementsOf(index.sources(document -> document.n() > last));
+                }
+            };
+        }
+
+        @Override
+        void check(TableIndex index) {
+            assertHits(
+                    index.post(
+                            "_tail?since="
+                                    + index.post("_tail", "").path("cursor").asString(),
+                            ""),
+                    List.of());
         }
     },
 

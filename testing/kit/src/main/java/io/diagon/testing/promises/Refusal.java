@@ -10,6 +10,9 @@ import java.util.Set;
  * @param page below {@code docs}; it must have the text
  */
 record Refusal(Set<Promise> promises, String text, String page) {
+    static final Refusal OF_CURSOR =
+            new Refusal(Set.of(Promise.CHANGES), "cursor_expired_exception", "guides/changes.md");
+
     static Refusal ofReaders(String page) {
         return new Refusal(Set.of(Promise.SCROLL, Promise.POINT_IN_TIME), "search_context_missing_exception", page);
     }

@@ -68,7 +68,7 @@ final class TableIndex implements AutoCloseable {
         // A move for balance would fail a split, and hide which copy was promoted.
         return """
             {"settings": {%s "number_of_shards": 2, "number_of_routing_shards": 4, "number_of_replicas": 1,
-               "routing.rebalance.enable": "none", "analysis": {
+               "routing.rebalance.enable": "none", "history.retention": "1h", "analysis": {
                "filter": {"synonyms": {"type": "synonym_graph", "synonyms_path": "%s", "updateable": true}},
                "analyzer": {"with_synonyms": {"tokenizer": "standard", "filter": ["synonyms"]}}}},
              "mappings": {"properties": {
