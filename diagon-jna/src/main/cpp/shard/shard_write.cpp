@@ -1,6 +1,7 @@
 // Over 400 lines, because writes and realtime gets find the current version of a document in the same way.
 #include <algorithm>
 #include <ranges>
+#include <utility>
 
 #include "base/allocation_guard.h"
 #include "base/error.h"
@@ -43,6 +44,25 @@ class FailureWriter {
   throw Error(ErrorCode::kVersionConflict, quoted(id, rest));
 }
 
+// The version of a tombstone counts only if its `millis` are after this time.
+int64_t expired_millis(int64_t now_millis, int64_t gc_millis) {
+  return now_millis - std::min(gc_millis, kTombstoneMillis);
+}
+
+v1::GetResponse list_tombstones(const v1::GetRequest::Tombstones& wanted, const Tombstones& tombstones) {
+  v1::GetResponse response;
+  const int64_t expired = expired_millis(wanted.now_millis(), wanted.gc_deletes_millis());
+  for (const Tombstone& each : tombstones.all()) {
+    if (each.numbers.seq_no > wanted.last_seq_no() || std::cmp_equal(response.documents_size(), wanted.size())) break;
+    if (each.numbers.seq_no < wanted.first_seq_no() || each.millis <= expired) continue;
+    v1::GetResponse::Document& deleted = *response.add_documents();
+    deleted.set_id(each.id);
+    deleted.set_version(each.numbers.version);
+    deleted.set_seq_no(each.numbers.seq_no);
+  }
+  return response;
+}
+
 // `current` is that of the document, or of its deletion if it does not exist but is known.
 void check_version(const v1::WriteOperation& operation, bool exists, bool known, const DocNumbers& current) {
   const std::string& id = operation.id();
@@ -61,7 +81,7 @@ void check_version(const v1::WriteOperation& operation, bool exists, bool known,
                        "]");
     }
   }
-  if (operation.version_type() != v1::INTERNAL && known) {
+  if (operation.version_type() != v1::INTERNAL && operation.version_type() != v1::FORCED && known) {
     bool greater = operation.version() > current.version;
     bool equal = operation.version_type() == v1::EXTERNAL_GTE && operation.version() == current.version;
     if (!greater && !equal) {
@@ -243,7 +263,7 @@ bool Shard::apply(v1::WriteOperation& operation, const v1::WriteBatch& batch, Pa
   std::unique_lock state(state_mutex_);
   check_open_locked();
   const int64_t gc_millis = batch.has_gc_deletes_millis() ? batch.gc_deletes_millis() : kTombstoneMillis;
-  const DocVersion current = find_version_locked(id, batch.now_millis() - std::min(gc_millis, kTombstoneMillis));
+  const DocVersion current = find_version_locked(id, expired_millis(batch.now_millis(), gc_millis));
   DocNumbers numbers{operation.seq_no(), operation.version(), operation.primary_term()};
   if (primary) {
     check_version(operation, current.exists, current.known, current.numbers);
@@ -418,6 +438,10 @@ v1::GetResponse answer_gets(const v1::GetRequest& request, const DocumentGetter&
 }
 
 v1::GetResponse Shard::get(const v1::GetRequest& request) const {
+  if (request.has_tombstones()) {
+    const std::lock_guard state(state_mutex_);
+    return list_tombstones(request.tombstones(), tombstones_);
+  }
   expire_pages();
   if (has_remote_segments_) load_ids(ids_of(request.documents()));
   const bool realtime = !request.has_realtime() || request.realtime();

@@ -33,6 +33,8 @@ class Tombstones {
   const Tombstone* find(std::string_view id) const;
   // Returns those with a sequence number in (after, last], in order.
   std::vector<Tombstone> between(int64_t after, int64_t last) const;
+  // By ascending sequence number.
+  const std::list<Tombstone>& all() const noexcept { return all_; }
   // Removes those from before this time. Returns whether there were any.
   bool prune(int64_t millis);
   // Like prune, but ends at the first one that stays.

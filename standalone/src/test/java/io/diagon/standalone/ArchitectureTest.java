@@ -57,6 +57,8 @@ class ArchitectureTest {
             Set.of("tasks"),
             "lifecycle",
             Set.of("cluster", "snapshot", "tasks", "transforms"),
+            "rebuild",
+            Set.of("tasks"),
             "reindex",
             Set.of("search", "tasks"),
             "search",

@@ -80,6 +80,7 @@ enum Placement {
     /** These take texts, patterns, queries and templates, and only their names are administrative. */
     private static final Set<Action> OPEN_ENDED = EnumSet.of(
             Action.ANALYZE,
+            Action.REBUILD,
             Action.VALIDATE_QUERY,
             Action.GET_FIELD_MAPPING,
             Action.REMOTE_INFO,

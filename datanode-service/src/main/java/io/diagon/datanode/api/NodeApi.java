@@ -1,7 +1,8 @@
 package io.diagon.datanode.api;
 
-import io.diagon.datanode.api.changes.ChangeReader;
 import io.diagon.cluster.BreakerLimit;
+import io.diagon.datanode.api.changes.ChangeReader;
+import io.diagon.datanode.api.changes.ShardCounts;
 import io.diagon.datanode.api.metrics.MetricSources;
 import io.diagon.datanode.api.metrics.NodeGauges;
 import io.diagon.datanode.api.metrics.NodeMetrics;
@@ -22,6 +23,7 @@ import io.diagon.datanode.api.search.QueryPhase;
 import io.diagon.datanode.api.search.ReaderLeases;
 import io.diagon.datanode.api.search.RequestCache;
 import io.diagon.datanode.api.write.PrimaryWriter;
+import io.diagon.datanode.api.write.RebuildWrites;
 import io.diagon.datanode.api.write.ShardReader;
 import io.diagon.datanode.base.admission.IndexingPressure;
 import io.diagon.datanode.base.admission.ScriptPool;
@@ -145,6 +147,7 @@ public final class NodeApi {
                 virtualThreads);
         FetchPhase fetch = new FetchPhase(shards, pools.search(), searchScripts, shortTasks, readers, metrics);
         RequestBreaker breaker = sources.breaker();
+        RebuildWrites rebuilds = new RebuildWrites(state, storage.diskSpace());
         PrimaryWriter writer = new PrimaryWriter(
                 shards,
                 lifecycle.groups(),
@@ -154,7 +157,8 @@ public final class NodeApi {
                 breaker,
                 lifecycle.writes(),
                 metrics,
-                state);
+                state,
+                rebuilds);
         this.streams = new CallStreams(write -> pools.write().executeBeside(write, virtualThreads));
         this.services = new Services(
                 streams.addTo(LargeRequests.charged(
@@ -166,6 +170,7 @@ public final class NodeApi {
                                 writer,
                                 new ShardReader(shards, lifecycle.groups(), pools.get(), shortTasks, virtualThreads),
                                 new ChangeReader(shards, lifecycle.groups(), pools.search()),
+                                new ShardCounts(state, shards, lifecycle.groups(), rebuilds, pools.search()),
                                 virtualThreads,
                                 breaker,
                                 state::current),

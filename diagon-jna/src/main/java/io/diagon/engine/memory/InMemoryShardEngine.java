@@ -96,6 +96,9 @@ public final class InMemoryShardEngine implements ShardEngine {
     @Override
     public synchronized GetResponse get(GetRequest request) {
         UnsupportedFeatures.check(request);
+        if (request.hasTombstones()) {
+            throw UnsupportedFeatures.failure("rebuild");
+        }
         boolean realtime = !request.hasRealtime() || request.getRealtime();
         return documents.get(request, realtime ? null : searchable);
     }

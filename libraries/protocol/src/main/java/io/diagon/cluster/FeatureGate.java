@@ -187,6 +187,14 @@ public record FeatureGate(Map<String, Integer> levels) {
             Map.entry("diagon.v1.IndexMetadata.epoch", 2),
             Map.entry("diagon.v1.ShardWriteService.ReadChanges", 2),
             Map.entry("diagon.v1.ShardWriteService.AwaitChanges", 2),
+            // Rebuilds.
+            Map.entry("diagon.v1.ShardWriteService.CountShards", 2),
+            Map.entry("diagon.v1.ClusterCommand.start_rebuild", 2),
+            Map.entry("diagon.v1.ClusterCommand.report_rebuild", 2),
+            Map.entry("diagon.v1.Split.rebuild", 2),
+            Map.entry("diagon.v1.VersionType.FORCED", 2),
+            Map.entry("diagon.v1.WriteOperation.rebuild_run", 2),
+            Map.entry("diagon.v1.GetRequest.tombstones", 2),
             // They never leave the process of a data node.
             Map.entry("diagon.v1.TextRequest.hexagons", 2),
             Map.entry("diagon.v1.TextResponse.hexagons", 2),

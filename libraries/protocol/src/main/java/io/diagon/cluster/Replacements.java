@@ -2,10 +2,17 @@ package io.diagon.cluster;
 
 import com.google.common.collect.ContiguousSet;
 import com.google.common.collect.Lists;
+import io.diagon.index.DocumentRouter;
 import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.lifecycle.Rebuild;
+import io.diagon.protocol.lifecycle.RebuildReport;
 import io.diagon.protocol.lifecycle.Replacement;
+import io.diagon.protocol.lifecycle.Split;
+import io.diagon.settings.IndexSettings;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /** Relates an index to the earlier ones that it has replaced under the same name. */
@@ -37,6 +44,45 @@ public final class Replacements {
             }
         }
         return Optional.of(all.subList(first, all.size()));
+    }
+
+    /** The rebuild that is replacing the index. */
+    public static Optional<Rebuild> runningRebuild(IndexMetadata source) {
+        Split split = source.getSplit();
+        boolean isRunning = split.getPhase() == Split.Phase.FILLING || split.getPhase() == Split.Phase.HANDOFF;
+        return split.hasRebuild() && isRunning ? Optional.of(split.getRebuild()) : Optional.empty();
+    }
+
+    /** Whether a document is in the shard with the same number in both indices. */
+    public static boolean haveSameShards(IndexMetadata one, IndexMetadata other) {
+        return one.getNumberOfShards() == other.getNumberOfShards()
+                && DocumentRouter.routingShards(one) == DocumentRouter.routingShards(other)
+                && IndexSettings.ROUTING_PARTITION_SIZE
+                        .in(one.getSettingsMap())
+                        .equals(IndexSettings.ROUTING_PARTITION_SIZE.in(other.getSettingsMap()));
+    }
+
+    /**
+     * Where a reader of new documents continues after a replacement. A rebuild writes the last operations of its source
+     * last. So the reader goes back from the switch by as many as it has not read, and may find some documents again.
+     *
+     * @param positions by shard of the source: the first sequence number that the reader lacks
+     */
+    public static List<Long> resumed(List<Long> positions, Replacement step) {
+        RebuildReport.Switch at = step.getRebuilt();
+        if (positions.size() != at.getSourceEndsCount()) {
+            return inherited(positions, step);
+        }
+        long[] unread = IntStream.range(0, positions.size())
+                .mapToLong(shard -> Math.max(0, at.getSourceEnds(shard).getNextSeqNo() - positions.get(shard)))
+                .toArray();
+        long total = LongStream.of(unread).sum();
+        return IntStream.range(0, step.getTargetShards())
+                .mapToObj(shard -> Math.max(
+                        0,
+                        at.getTargetStarts(shard).getNextSeqNo()
+                                - (unread.length == step.getTargetShards() ? unread[shard] : total)))
+                .toList();
     }
 
     /** The shards of a split continue the sequence numbers of their parent, so each inherits its position. A view. */

@@ -120,7 +120,7 @@ public final class IndexSettings {
             "index.auto_shard.max_size",
             "0",
             ValueType.size("0"),
-            "size of a shard above which the index [splits itself](../guides/lifecycle.md#automatic-splits); `0`: never");
+            "shard size at which the index [splits itself](../guides/lifecycle.md#automatic-splits); `0`: never");
     public static final Setting<Long> MAX_MERGED_SEGMENT = ALL.dynamic(
             "index.merge.policy.max_merged_segment",
             "5gb",

@@ -47,7 +47,7 @@ final class ResizeDecider extends AllocationDecider {
     AllocationDecision canRebalance(AllocationRound round, MutableIndexRouting index, ShardRouting copy) {
         IndexMetadata metadata = index.metadata();
         return metadata.hasSplit() && metadata.getSplit().getPhase() != Split.Phase.FAILED
-                ? no("the index is being split")
+                ? no("the index is being split or rebuilt")
                 : yes();
     }
 }

@@ -1,5 +1,6 @@
 package io.diagon.master.index;
 
+import com.google.common.primitives.Ints;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.FeatureLevels;
 import io.diagon.cluster.Replacements;
@@ -9,6 +10,7 @@ import io.diagon.index.DocumentRouter;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.lifecycle.Rebuild;
 import io.diagon.protocol.lifecycle.Replacement;
 import io.diagon.protocol.lifecycle.Split;
 import io.diagon.protocol.lifecycle.SplitReport;
@@ -20,34 +22,47 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides the steps of a {@link Split}. The target replaces the source only when every primary of the source has
  * reported that it has passed on all its operations and accepts no more. A primary that begins a new term may accept
- * writes again, so a new term makes the split fail.
+ * writes again, so a new term makes the split fail. {@link Rebuilds} begin and end in the same way.
  */
 public final class InPlaceSplit {
     /** Writes wait during the handoff. */
-    private static final Duration HANDOFF_TIMEOUT = Duration.ofSeconds(10);
+    static final Duration HANDOFF_TIMEOUT = Duration.ofSeconds(10);
     /** How long searches and scrolls that began on the source can go on. */
     private static final Duration RETIREMENT = Duration.ofMinutes(1);
 
     private InPlaceSplit() {}
 
-    static Decision start(ClusterState state, IndexMetadata source, IndexMetadata.Builder target, long nowMillis) {
+    /** @param rebuild null: the primaries of the source fill the target */
+    static Decision start(
+            ClusterState state,
+            IndexMetadata source,
+            IndexMetadata.Builder target,
+            @Nullable Rebuild rebuild,
+            long nowMillis) {
+        String verb = rebuild == null ? "split" : "rebuild";
         checkNotRunning(source);
-        IndexDeletion.checkRemovable(state, List.of(source), "split");
+        IndexDeletion.checkRemovable(state, List.of(source), verb);
         if (state.shards(source.getUuid()).stream()
                 .anyMatch(copy -> copy.getPrimary() && copy.getState() != ShardRouting.State.STARTED)) {
-            throw Resize.illegalState("all primaries of index " + source.getName() + " must be started to split it");
+            throw Resize.illegalState(
+                    "all primaries of index " + source.getName() + " must be started to " + verb + " it");
         }
         target.setName(source.getName())
                 .removeSettings(IndexSettings.MIN_IN_SYNC.name()) // its replicas start after the first operations
                 .setSplit(split(Split.Phase.TARGET, source.getUuid(), nowMillis));
         Split.Builder filling = split(Split.Phase.FILLING, target.getUuid(), nowMillis)
                 .addAllPrimaryTerms(source.getPrimaryTermsList());
+        if (rebuild != null) {
+            filling.setRebuild(rebuild);
+        }
         return Decision.inSequence(
                 state,
                 List.of(
@@ -59,14 +74,15 @@ public final class InPlaceSplit {
         return Split.newBuilder().setPhase(phase).setPartnerUuid(partner).setPhaseMillis(nowMillis);
     }
 
-    private static Decision with(IndexMetadata index, Split.Builder split) {
+    static Decision with(IndexMetadata index, Split.Builder split) {
         return Decision.of(Decision.put(index.toBuilder().setSplit(split).build()));
     }
 
-    /** Fails with {@code ILLEGAL_INDEX_STATE} if the index is part of a split that has not failed. */
+    /** Fails with {@code ILLEGAL_INDEX_STATE} if the index is part of a split or a rebuild that has not failed. */
     public static void checkNotRunning(IndexMetadata index) {
         if (index.hasSplit() && index.getSplit().getPhase() != Split.Phase.FAILED) {
-            throw Resize.illegalState("index " + index.getName() + " is being split");
+            throw Resize.illegalState("index " + index.getName() + " is being "
+                    + (index.getSplit().hasRebuild() ? "rebuilt" : "split"));
         }
     }
 
@@ -87,6 +103,7 @@ public final class InPlaceSplit {
     public static Decision report(ClusterState state, SplitReport report, long nowMillis) {
         Optional<IndexMetadata> found = state.indexByUuid(report.getShard().getIndexUuid())
                 .filter(source -> source.getSplit().getPartnerUuid().equals(report.getTargetUuid())
+                        && !source.getSplit().hasRebuild()
                         && target(state, source).isPresent());
         if (found.isEmpty()) {
             return Decision.NOTHING;
@@ -116,8 +133,12 @@ public final class InPlaceSplit {
             if (partner.isEmpty()
                     || (isRetired
                             && Snapshots.replacedBy(state, partner.get()).isEmpty()
+                            && (!index.getSplit().hasRebuild() || hasAsManyCopies(state, index, partner.get()))
                             && nowMillis - index.getSplit().getPhaseMillis() > RETIREMENT.toMillis())) {
                 records.add(Decision.remove(index));
+            } else if (!isRetired && partner.get().getSplit().hasRebuild()) {
+                records.addAll(
+                        Rebuilds.advance(state, partner.get(), index, nowMillis).records());
             } else if (!isRetired) {
                 records.addAll(advance(state, partner.get(), index, nowMillis).records());
             }
@@ -140,7 +161,7 @@ public final class InPlaceSplit {
             return Decision.NOTHING;
         }
         return isHandoff
-                ? replace(state, source, target, nowMillis)
+                ? replace(state, source, target, Replacement.newBuilder(), nowMillis)
                 : with(
                         source,
                         split.toBuilder()
@@ -170,13 +191,15 @@ public final class InPlaceSplit {
         return Optional.empty();
     }
 
-    /** A split must not leave documents with fewer copies than before. */
-    private static boolean hasAsManyCopies(ClusterState state, IndexMetadata source, IndexMetadata target) {
+    /** No document may have fewer copies than before. In a rebuild, each shard may get some of all source shards. */
+    static boolean hasAsManyCopies(ClusterState state, IndexMetadata source, IndexMetadata target) {
         int[] had = activeCopies(state, source);
         int[] has = activeCopies(state, target);
+        IntUnaryOperator before = source.getSplit().hasRebuild()
+                ? _ -> Math.max(1, Ints.max(had))
+                : shard -> had[sourceShard(source, target, shard)];
         return IntStream.range(0, has.length)
-                .allMatch(shard -> has[shard]
-                        >= Math.min(target.getNumberOfReplicas() + 1, had[sourceShard(source, target, shard)]));
+                .allMatch(shard -> has[shard] >= Math.min(target.getNumberOfReplicas() + 1, before.applyAsInt(shard)));
     }
 
     private static int sourceShard(IndexMetadata source, IndexMetadata target, int targetShard) {
@@ -191,23 +214,26 @@ public final class InPlaceSplit {
         return copies;
     }
 
-    private static Decision fail(ClusterState state, IndexMetadata source, String reason, long nowMillis) {
+    /** A failed rebuild keeps its rejected documents for the user. A dry run leaves nothing. */
+    static Decision fail(ClusterState state, IndexMetadata source, String reason, long nowMillis) {
         IndexMetadata target = target(state, source).orElseThrow();
-        return Decision.inSequence(
-                state,
-                List.of(
-                        _ -> Decision.of(Decision.remove(target)),
-                        _ -> with(
-                                source,
-                                split(Split.Phase.FAILED, target.getUuid(), nowMillis)
-                                        .setFailure(reason))));
+        Split.Builder failed =
+                split(Split.Phase.FAILED, target.getUuid(), nowMillis).setFailure(reason);
+        if (source.getSplit().hasRebuild()) {
+            failed.setRebuild(source.getSplit().getRebuild());
+        }
+        Decision rest = failed.getRebuild().getIsDryRun()
+                ? Decision.of(Decision.put(source.toBuilder().clearSplit().build()))
+                : with(source, failed);
+        return Decision.inSequence(state, List.of(_ -> Decision.of(Decision.remove(target)), _ -> rest));
     }
 
     /**
      * The target takes everything from the source but its shards, also the settings and aliases that have changed
-     * during the split.
+     * meanwhile. That of a rebuild keeps its mapping, its analysis and the settings of the request.
      */
-    private static Decision replace(ClusterState state, IndexMetadata source, IndexMetadata target, long nowMillis) {
+    static Decision replace(
+            ClusterState state, IndexMetadata source, IndexMetadata target, Replacement.Builder how, long nowMillis) {
         IndexMetadata.Builder next = source.toBuilder()
                 .setUuid(target.getUuid())
                 .clearSplit()
@@ -220,20 +246,29 @@ public final class InPlaceSplit {
                 .clearUploads()
                 .putAllUploads(target.getUploadsMap());
         if (state.featureLevel() >= FeatureLevels.VERSION_1_1) {
-            Replacement step = Replacement.newBuilder()
-                    .setSourceUuid(source.getUuid())
+            Replacement step = how.setSourceUuid(source.getUuid())
                     .setTargetUuid(target.getUuid())
                     .setTargetShards(target.getNumberOfShards())
                     .build();
             next.clearReplacements().addAllReplacements(Replacements.with(source, step));
         }
         Map<String, String> settings = new HashMap<>(source.getSettingsMap());
-        Stream.of(IndexSettings.SHARDS, IndexSettings.ROUTING_SHARDS)
-                .forEach(setting -> settings.put(setting.name(), target.getSettingsOrThrow(setting.name())));
+        Split.Builder retired = split(Split.Phase.RETIRED, target.getUuid(), nowMillis);
+        if (how.hasRebuilt()) {
+            Rebuilds.change(settings, source.getSplit().getRebuild());
+            next.setMapping(target.getMapping())
+                    .setMappingVersion(target.getMappingVersion())
+                    .setAnalysis(target.getAnalysis())
+                    .setSettingsVersion(Math.max(source.getSettingsVersion(), target.getSettingsVersion()));
+            retired.setRebuild(Rebuild.getDefaultInstance());
+        } else {
+            Stream.of(IndexSettings.SHARDS, IndexSettings.ROUTING_SHARDS)
+                    .forEach(setting -> settings.put(setting.name(), target.getSettingsOrThrow(setting.name())));
+        }
         return Decision.inSequence(
                 state,
                 List.of(
-                        _ -> with(source, split(Split.Phase.RETIRED, target.getUuid(), nowMillis)),
+                        _ -> with(source, retired),
                         _ -> new Decision(IndexChanges.withSettings(state, next.build(), settings, nowMillis))));
     }
 }

@@ -32,7 +32,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 
 /** Decides changes of the mapping, the settings and the state of existing indices. */
 public final class IndexChanges {
@@ -43,7 +42,13 @@ public final class IndexChanges {
         List<ClusterRecord> records = new ArrayList<>();
         long addedBytes = 0;
         for (String uuid : command.getIndexUuidsList()) {
-            IndexMetadata index = InPlaceSplit.listed(state, find(state, uuid));
+            IndexMetadata named = find(state, uuid);
+            IndexMetadata listed = InPlaceSplit.listed(state, named);
+            // The documents of a rebuild add their fields to its target alone.
+            IndexMetadata index = named.getSplit().getPhase() == Split.Phase.TARGET
+                            && listed.getSplit().hasRebuild()
+                    ? named
+                    : listed;
             IndexMapping merged = MappingMerge.merge(
                     index.getMapping(), command.getMapping(), command.getDynamic(), index.getSettingsMap());
             if (merged.equals(index.getMapping())) {
@@ -59,17 +64,24 @@ public final class IndexChanges {
             }
             addedBytes += MessageHeap.of(merged); // the old mapping stays in the heap
             StateLimits.requireRoomToDecide(addedBytes);
-            long version = index.getMappingVersion() + 1;
-            // The new index of a split gets the same documents, so it needs the same fields.
-            for (IndexMetadata each : Stream.concat(Stream.of(index), InPlaceSplit.target(state, index).stream())
-                    .toList()) {
-                records.add(Decision.put(each.toBuilder()
-                        .setMapping(merged.toBuilder().setVersion(version))
-                        .setMappingVersion(version)
-                        .build()));
-            }
+            records.add(withMapping(index, merged));
+            // The new index of a split or a rebuild gets the same documents, so it needs the same fields.
+            InPlaceSplit.target(state, index)
+                    .ifPresent(target -> records.add(withMapping(
+                            target,
+                            index.getSplit().hasRebuild()
+                                    ? Rebuilds.followMapping(index.getSplit().getRebuild(), target, command)
+                                    : merged)));
         }
         return new Decision(records);
+    }
+
+    private static ClusterRecord withMapping(IndexMetadata index, IndexMapping mapping) {
+        long version = index.getMappingVersion() + 1;
+        return Decision.put(index.toBuilder()
+                .setMapping(mapping.toBuilder().setVersion(version))
+                .setMappingVersion(version)
+                .build());
     }
 
     /** Skips unchanged indices. A setting that is invalid for one index fails the whole command. */
@@ -96,6 +108,7 @@ public final class IndexChanges {
                     IndexSettingRules.requireActiveShards(settings);
                 }
                 var _ = SimilaritySettings.parse(settings);
+                records.addAll(Rebuilds.followSettings(state, index, settings, nowMillis));
                 records.addAll(withSettings(state, index, settings, nowMillis));
                 addedBytes += StateSize.partsOf(records.getLast().getIndexPut()).stream()
                         .filter(part -> !StateSize.partsOf(before).contains(part))

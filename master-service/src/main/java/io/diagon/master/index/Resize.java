@@ -37,7 +37,7 @@ public final class Resize {
         }
         UploadChanges.requireSameRepository(source, target);
         if (isInPlace) {
-            return InPlaceSplit.start(state, source, target, nowMillis);
+            return InPlaceSplit.start(state, source, target, null, nowMillis);
         }
         InPlaceSplit.checkNotRunning(source);
         if (DataStreams.isWriteIndex(state, source)) {

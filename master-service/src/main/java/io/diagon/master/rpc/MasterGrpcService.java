@@ -22,6 +22,7 @@ import io.diagon.master.index.IndexChanges;
 import io.diagon.master.index.IndexCreation;
 import io.diagon.master.index.IndexDeletion;
 import io.diagon.master.index.Owners;
+import io.diagon.master.index.Rebuilds;
 import io.diagon.master.index.Resize;
 import io.diagon.master.index.Rollover;
 import io.diagon.master.index.ScanChanges;
@@ -108,6 +109,7 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
             ClusterCommand.KindCase.NODE_SHUTDOWN,
             ClusterCommand.KindCase.REPORT_UPLOADS,
             ClusterCommand.KindCase.REPORT_SPLIT,
+            ClusterCommand.KindCase.REPORT_REBUILD,
             ClusterCommand.KindCase.ADVANCE_INDEX);
 
     private final UserDecisions decisions = new UserDecisions(Duration.ofSeconds(5));
@@ -327,6 +329,8 @@ public final class MasterGrpcService extends MasterServiceGrpc.MasterServiceImpl
             case ROLLOVER -> state -> Rollover.decide(state, command.getRollover(), uuid, now);
             case RESIZE -> state -> Resize.decide(state, command.getResize(), uuid, now);
             case REPORT_SPLIT -> state -> InPlaceSplit.report(state, command.getReportSplit(), now);
+            case START_REBUILD -> state -> Rebuilds.start(state, command.getStartRebuild(), uuid, now);
+            case REPORT_REBUILD -> state -> Rebuilds.report(state, command.getReportRebuild(), now);
             case PUT_REPOSITORY -> state -> RepositoryChanges.put(state, command.getPutRepository());
             case DELETE_REPOSITORY -> state -> RepositoryChanges.delete(state, command.getDeleteRepository());
             case START_OPERATION -> state -> RepositoryOperations.start(state, command.getStartOperation(), now);

@@ -148,7 +148,7 @@ final class ChangePages {
         List<FeedPosition> indices = new ArrayList<>();
         for (IndexMetadata index : resolve(state)) {
             IndexCursor own = known.remove(index.getName());
-            indices.add(own == null ? FeedPosition.atStart(index) : FeedPosition.of(own, index));
+            indices.add(own == null ? FeedPosition.atStart(index) : FeedPosition.of(own, index, state));
         }
         ChangeCursor.Builder next = ChangeCursor.newBuilder().setTurn(cursor.getTurn() + 1);
         List<String> deleted = new ArrayList<>();
@@ -178,7 +178,7 @@ final class ChangePages {
         Map<ShardId, ShardPosition> reached = new HashMap<>();
         List<Part> parts = new ArrayList<>();
         SearchException failure = null;
-        boolean hasMore = false;
+        boolean hasMore = indices.stream().anyMatch(FeedPosition::isRetired);
         int room = size;
         for (int i = 0; i < reads.size(); i++) {
             ShardId shard = reads.get(i).getShard();

@@ -1,5 +1,7 @@
 package io.diagon.coordinator.api.changes;
 
+import com.google.common.collect.Lists;
+import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.Replacements;
 import io.diagon.coordinator.core.changes.ChangeFeed;
 import io.diagon.coordinator.core.changes.Polling;
@@ -11,6 +13,8 @@ import io.diagon.protocol.changes.ShardRead;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.common.ShardId;
 import io.diagon.protocol.lifecycle.Replacement;
+import io.diagon.protocol.lifecycle.Split;
+import io.diagon.settings.IndexSettings;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -34,8 +38,11 @@ record FeedPosition(IndexMetadata index, List<ShardPosition> shards) {
         return Replacements.since(cursor.getUuid(), index).isPresent();
     }
 
-    /** Follows the splits since the cursor. Fails with status 410 if the index does not continue its history. */
-    static FeedPosition of(IndexCursor cursor, IndexMetadata index) {
+    /**
+     * Follows the splits and the rebuilds since the cursor. A reader first finishes the log of a rebuilt index. Fails
+     * with status 410 if that is gone, or if the index does not continue the history of the cursor.
+     */
+    static FeedPosition of(IndexCursor cursor, IndexMetadata index, ClusterState state) {
         List<Replacement> steps = Replacements.since(cursor.getUuid(), index)
                 .orElseThrow(() -> expired(index, "another index has taken its name"));
         if (cursor.getEpoch() != index.getEpoch()) {
@@ -47,12 +54,32 @@ record FeedPosition(IndexMetadata index, List<ShardPosition> shards) {
             throw Polling.malformed();
         }
         for (Replacement step : steps) {
-            shards = Replacements.inherited(shards, step);
+            if (!step.hasRebuilt()) {
+                shards = Replacements.inherited(shards, step);
+            } else if (Lists.transform(shards, ShardPosition::getNextSeqNo)
+                    .equals(Lists.transform(step.getRebuilt().getSourceEndsList(), ShardPosition::getNextSeqNo))) {
+                shards = step.getRebuilt().getTargetStartsList();
+            } else {
+                IndexMetadata retired = state.indexByUuid(step.getSourceUuid())
+                        .filter(old -> IndexSettings.HISTORY_RETENTION
+                                .in(old.getSettingsMap())
+                                .isPositive())
+                        .orElseThrow(() -> expired(index, "a rebuild has replaced its log"));
+                return new FeedPosition(retired, shards);
+            }
         }
+        return new FeedPosition(index, shards);
+    }
+
+    FeedPosition {
         if (shards.size() != index.getNumberOfShards()) {
             throw Polling.malformed();
         }
-        return new FeedPosition(index, shards);
+    }
+
+    /** Whether the changes of a newer index follow. */
+    boolean isRetired() {
+        return index.getSplit().getPhase() == Split.Phase.RETIRED;
     }
 
     static SearchException expired(IndexMetadata index, String reason) {

@@ -122,6 +122,11 @@ public record JsonSearch(@Nullable Json json, SearchParameters parameters, boole
     }
 
     @Override
+    public boolean readsRebuilt() {
+        return parameters.readsRebuilt();
+    }
+
+    @Override
     public void writeTo(SearchBody.Builder body, QueryContext context) {
         if (has("slice") && !hasPointInTime() && parameters.scroll() == null) {
             throw SearchException.validation("[slice] can only be used with [scroll] or [point-in-time] requests");

@@ -54,7 +54,12 @@ final class RankEvalEndpoint implements RestEndpoint {
     public void register(RestRoutes routes) {
         for (String path : List.of("/_rank_eval", "/{index}/_rank_eval")) {
             routes.getOrPost(
-                    path, Action.RANK_EVAL, this::evaluate, IndexParameters.OPTIONS, SearchParameters.SEARCH_TYPE);
+                    path,
+                    Action.RANK_EVAL,
+                    this::evaluate,
+                    IndexParameters.OPTIONS,
+                    SearchParameters.SEARCH_TYPE,
+                    SearchParameters.REBUILT);
         }
     }
 

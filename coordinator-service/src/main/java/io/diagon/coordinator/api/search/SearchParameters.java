@@ -30,6 +30,7 @@ public final class SearchParameters {
     static final Parameter<Boolean> TOTAL_AS_INTEGER = Parameter.flag("rest_total_hits_as_int");
     static final Parameter<Boolean> TYPED_KEYS = Parameter.flag("typed_keys");
     static final Parameter<String> SEARCH_TYPE = Parameter.text("search_type");
+    static final Parameter<Boolean> REBUILT = Parameter.flag("rebuilt");
     private static final Parameter<String> PIPELINE = Parameter.text("search_pipeline");
     private static final Parameter<Boolean> VERBOSE_PIPELINE = Parameter.flag("verbose_pipeline");
     static final Parameter<Boolean> PARTIAL_RESULTS = Parameter.flag("allow_partial_search_results");
@@ -54,6 +55,7 @@ public final class SearchParameters {
             SHARDS,
             SHARED,
             SCROLL,
+            REBUILT,
             PIPELINE,
             VERBOSE_PIPELINE,
             PARTIAL_RESULTS,
@@ -105,6 +107,10 @@ public final class SearchParameters {
             throw invalid(name + " must be >= " + minimum);
         }
         return value;
+    }
+
+    boolean readsRebuilt() {
+        return values.get(REBUILT, false);
     }
 
     String indices() {

@@ -1,46 +1,47 @@
 package io.diagon.coordinator.api.search;
 
-import io.diagon.coordinator.core.access.Action;
-import com.google.protobuf.ByteString;
-import io.diagon.coordinator.core.search.model.Caller;
-import io.diagon.coordinator.core.changes.ChangeFeed;
-import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import com.google.common.collect.Comparators;
-import org.springframework.stereotype.Component;
-import java.time.Duration;
-import io.diagon.cluster.FeatureLevels;
-import java.util.HashMap;
-import io.diagon.protocol.cluster.IndexMetadata;
-import io.diagon.protocol.jobs.IndexPosition;
-import java.util.stream.IntStream;
-import io.diagon.dsl.json.Json;
-import tools.jackson.core.JsonGenerator;
-import java.util.List;
-import com.google.common.primitives.Longs;
-import java.util.Map;
 import com.google.common.collect.Maps;
-import io.diagon.coordinator.core.search.NewDocuments;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
-import io.diagon.coordinator.http.Parameter;
+import com.google.common.primitives.Longs;
+import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.protobuf.ByteString;
+import io.diagon.cluster.FeatureLevels;
+import io.diagon.cluster.ShardKey;
+import io.diagon.coordinator.core.access.Action;
+import io.diagon.coordinator.core.access.Secrets;
+import io.diagon.coordinator.core.changes.ChangeFeed;
 import io.diagon.coordinator.core.changes.Polling;
-import io.diagon.memory.RequestMemory;
-import io.diagon.memory.RequestScope;
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.search.NewDocuments;
+import io.diagon.coordinator.core.search.Searches;
+import io.diagon.coordinator.core.search.model.Caller;
+import io.diagon.coordinator.core.search.model.SearchHits;
+import io.diagon.coordinator.core.search.model.SearchRequest;
+import io.diagon.coordinator.core.search.model.SearchResponse;
+import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.dsl.json.Json;
 import io.diagon.dsl.search.SearchBodyParser;
-import io.diagon.coordinator.core.search.model.SearchHits;
-import io.diagon.coordinator.core.search.model.SearchRequest;
-import io.diagon.coordinator.core.search.model.SearchResponse;
-import io.diagon.coordinator.core.search.Searches;
-import io.diagon.coordinator.core.access.Secrets;
-import io.diagon.cluster.ShardKey;
+import io.diagon.memory.RequestMemory;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.changes.ShardPosition;
 import io.diagon.protocol.changes.ShardRead;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.jobs.IndexPosition;
 import io.diagon.protocol.jobs.TailCursor;
-import com.google.common.util.concurrent.Uninterruptibles;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Component;
+import tools.jackson.core.JsonGenerator;
+
 /**
  * {@code _tail}: the hits of a query among the documents that were written after a cursor. It searches ranges of
  * sequence numbers. So it needs no retained log, obeys all rules of the user, and finds late documents.
@@ -133,12 +134,14 @@ final class TailEndpoint implements RestEndpoint {
         try (NewDocuments documents = searches.newDocuments(search)) {
             NewDocuments.Positions present = documents.present();
             long startMillis = cursor == null ? System.currentTimeMillis() : cursor.getStartMillis();
-            NewDocuments.Positions known = cursor == null ? present : NewDocuments.Positions.of(cursor.getPositionsList());
+            NewDocuments.Positions known =
+                    cursor == null ? present : NewDocuments.Positions.of(cursor.getPositionsList());
             NewDocuments.Positions from = documents.resume(known, startMillis);
             List<IndexMetadata> changed = documents.indices().stream()
                     .filter(index -> from.isBefore(present, index))
                     .toList();
-            SearchResponse response = changed.isEmpty() ? null : documents.searchBetween(search, changed, from, present);
+            SearchResponse response =
+                    changed.isEmpty() ? null : documents.searchBetween(search, changed, from, present);
             List<SearchHits.SearchHit> hits =
                     response == null ? List.of() : response.hits().hits();
             // The hits of all shards ascend together. So a full page has all hits below its last sequence number.
@@ -186,9 +189,12 @@ final class TailEndpoint implements RestEndpoint {
         TailCursor cursor = Polling.decode(
                 since,
                 TailCursor.parser(),
-                sealed -> secrets.open(PURPOSE, sealed.toStringUtf8()).orElseThrow(Polling::malformed));
+                text -> secrets.open(PURPOSE, text.toStringUtf8()).orElseThrow(Polling::malformed));
         if (cursor.getStartMillis() == 0
-                || cursor.getPositionsList().stream().map(IndexPosition::getName).distinct().count()
+                || cursor.getPositionsList().stream()
+                                .map(IndexPosition::getName)
+                                .distinct()
+                                .count()
                         < cursor.getPositionsCount()) {
             throw Polling.malformed();
         }

@@ -349,7 +349,10 @@ public record Access(
         }
         checkName(state, shard.getIndexName());
         IndexMetadata index = state.indices().get(shard.getIndexName());
-        if (index == null || !index.getUuid().equals(shard.getIndexUuid())) {
+        if (index == null
+                || !(index.getUuid().equals(shard.getIndexUuid())
+                        || (index.getSplit().getPartnerUuid().equals(shard.getIndexUuid())
+                                && user.privileges().permits(Action.REBUILD, index)))) {
             throw SearchException.noSuchIndex(shard.getIndexName());
         }
         return user.privileges().restriction(index).now();

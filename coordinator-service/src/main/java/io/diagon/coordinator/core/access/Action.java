@@ -70,6 +70,7 @@ public enum Action {
     // The life of an index
     ROLLOVER(Scope.INDEX, "indices:admin/rollover"),
     RESIZE(Scope.INDEX, "indices:admin/resize"),
+    REBUILD(Scope.INDEX, "indices:admin/rebuild"),
     CREATE_DATA_STREAM(Scope.INDEX, "indices:admin/data_stream/create"),
     GET_DATA_STREAM(Scope.INDEX, "indices:admin/data_stream/get"),
     DELETE_DATA_STREAM(Scope.INDEX, "indices:admin/data_stream/delete"),
@@ -303,6 +304,7 @@ public enum Action {
                     PUT_SETTINGS,
                     CHANGE_ALIASES,
                     RESIZE,
+                    REBUILD,
                     ROLLOVER,
                     MANAGE_INDEX,
                     CHANGES -> true;

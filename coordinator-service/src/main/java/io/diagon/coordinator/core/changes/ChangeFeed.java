@@ -1,7 +1,9 @@
 package io.diagon.coordinator.core.changes;
 
 import com.google.common.collect.Comparators;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import com.google.common.collect.Streams;
 import com.google.common.util.concurrent.Uninterruptibles;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
@@ -13,6 +15,8 @@ import io.diagon.memory.CurrentUser;
 import io.diagon.memory.LargeMessages;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.changes.AwaitChangesRequest;
+import io.diagon.protocol.changes.CountShardsRequest;
+import io.diagon.protocol.changes.CountShardsResponse;
 import io.diagon.protocol.changes.ReadChangesRequest;
 import io.diagon.protocol.changes.ReadChangesResponse;
 import io.diagon.protocol.changes.ShardChanges;
@@ -30,6 +34,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /** Reads the changes of shards from their primaries, with one call for each node. All methods block. Thread-safe. */
 public final class ChangeFeed {
@@ -89,6 +96,31 @@ public final class ChangeFeed {
 
     private static ShardChanges failed(SearchException failure) {
         return ShardChanges.newBuilder().setFailure(failure.toFailure()).build();
+    }
+
+    /** Refreshes all copies of the index, and returns the count of each shard. Fails unless all primaries answer. */
+    public List<CountShardsResponse.Count> count(ClusterState state, IndexMetadata index) {
+        List<ShardRead> all = IntStream.range(0, index.getNumberOfShards())
+                .mapToObj(shard -> at(index, shard, ShardPosition.getDefaultInstance()))
+                .toList();
+        Map<Node, CountShardsRequest> requests = Maps.transformValues(
+                byNode(state, all),
+                own -> CountShardsRequest.newBuilder()
+                        .addAllShards(Lists.transform(own, ShardRead::getShard))
+                        .setStateVersion(state.version())
+                        .build());
+        SortedMap<Integer, CountShardsResponse.Count> counts = new TreeMap<>();
+        client.callAll(requests, ShardWriteServiceGrpc.getCountShardsMethod(), CALL_TIME)
+                .forEach((node, outcome) -> Streams.forEachPair(
+                        Objects.requireNonNull(requests.get(node)).getShardsList().stream()
+                                .map(ShardId::getNumber),
+                        outcome.orThrow().getShardsList().stream(),
+                        counts::put));
+        if (counts.size() < all.size()) {
+            throw new SearchException(
+                    ErrorCode.UNAVAILABLE_SHARDS, "a primary shard is not active [" + index.getName() + "]");
+        }
+        return List.copyOf(counts.values());
     }
 
     /**

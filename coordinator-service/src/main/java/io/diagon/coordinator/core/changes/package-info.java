@@ -1,4 +1,4 @@
-/** Reads the changes of shards, for {@code _changes} and {@code _tail}. */
+/** Reads the changes of shards, for {@code _changes}, {@code _tail} and rebuilds. */
 @NullMarked
 package io.diagon.coordinator.core.changes;
 

@@ -187,7 +187,15 @@ public final class NodeClient {
     }
 
     /** The response to a call, or its failure. */
-    public sealed interface Outcome<R> {}
+    public sealed interface Outcome<R> {
+        /** Returns the response, or throws the failure. */
+        default R orThrow() {
+            return switch (this) {
+                case Answered<R> answered -> answered.response();
+                case Failed<R> failed -> throw failed.failure();
+            };
+        }
+    }
 
     public record Answered<R>(R response) implements Outcome<R> {}
 
@@ -298,10 +306,7 @@ public final class NodeClient {
     /** Like {@link #call}, but returns without waiting. */
     public <Q, R> PendingResult<R> send(Node node, MethodDescriptor<Q, R> method, Q request, Duration limit) {
         NodeCall<R> call = guard(node, request).write(() -> start(node, method, request, limit));
-        return PendingResult.afterAll(List.of(call), () -> switch (outcome(call)) {
-            case Answered<R> answered -> answered.response();
-            case Failed<R> failed -> throw failed.failure();
-        });
+        return PendingResult.afterAll(List.of(call), () -> outcome(call).orThrow());
     }
 
     private static <R> Outcome<R> outcome(NodeCall<R> call) {

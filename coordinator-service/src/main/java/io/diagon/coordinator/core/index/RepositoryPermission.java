@@ -39,6 +39,8 @@ final class RepositoryPermission {
             case PUT_TEMPLATE -> ofTemplate(state, command.getPutTemplate().getTemplate());
             case ROLLOVER -> Stream.of(command.getRollover().getIndex().getSettingsMap());
             case RESIZE -> ofResize(state, command.getResize());
+            case START_REBUILD ->
+                Stream.of(command.getStartRebuild().getRebuild().getSettingsMap());
             case RESTORE -> ofRestore(state, command.getRestore());
             case IMPORT_INDEX -> Stream.of(command.getImportIndex().getSettingsMap());
             default -> Stream.empty();

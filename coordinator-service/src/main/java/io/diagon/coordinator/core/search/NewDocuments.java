@@ -77,20 +77,21 @@ public final class NewDocuments implements AutoCloseable {
                             .build()));
         }
 
-        /** Follows the splits of the index. */
+        /** Follows the splits of the index. After a rebuild all documents are new, because their values may differ. */
         public long in(IndexMetadata index, int shard) {
-            return follow(index).map(operations -> operations.get(shard)).orElse(0L);
+            return follow(index, false).map(operations -> operations.get(shard)).orElse(0L);
         }
 
         /** By shard; empty if the index does not continue a known one. */
-        private Optional<List<Long>> follow(IndexMetadata index) {
+        private Optional<List<Long>> follow(IndexMetadata index, boolean followsRebuilds) {
             IndexPosition known = byName.getOrDefault(index.getName(), IndexPosition.getDefaultInstance());
             return Replacements.since(known.getUuid(), index)
-                    .filter(_ -> known.getOperationsCount() > 0)
+                    .filter(steps -> known.getOperationsCount() > 0
+                            && (followsRebuilds || steps.stream().noneMatch(Replacement::hasRebuilt)))
                     .map(steps -> {
                         List<Long> operations = known.getOperationsList();
                         for (Replacement step : steps) {
-                            operations = Replacements.inherited(operations, step);
+                            operations = Replacements.resumed(operations, step);
                         }
                         return operations;
                     })
@@ -153,7 +154,7 @@ public final class NewDocuments implements AutoCloseable {
                 return index.getCreationMillis() < startMillis - CLOCK_SKEW.toMillis() ? end : 0;
             }
             int parent = shard * old.getOperationsCount() / index.getNumberOfShards();
-            return known.follow(index)
+            return known.follow(index, true)
                     .map(operations -> operations.get(shard))
                     .orElseGet(() -> Math.min(end, old.getOperations(parent)));
         });

@@ -3,7 +3,9 @@ package io.diagon.coordinator.core.search;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.Replacements;
 import io.diagon.coordinator.core.access.Access;
+import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.cluster.Cancellation;
 import io.diagon.coordinator.core.cluster.EventLoops;
 import io.diagon.coordinator.core.embedding.Embeddings;
@@ -28,6 +30,7 @@ import io.diagon.error.SearchException;
 import io.diagon.index.RemoteNames;
 import io.diagon.memory.RequestMemory;
 import io.diagon.memory.RequestScope;
+import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.SearchBody;
@@ -76,16 +79,19 @@ final class SearchRequestBuilder {
         ClusterState now = access.view(whole);
         long nowMillis = caller.nowMillis() == 0 ? System.currentTimeMillis() : caller.nowMillis();
         boolean pit = source.hasPointInTime();
-        if (pit && !expression.isEmpty()) {
+        if (pit && (!expression.isEmpty() || source.readsRebuilt())) {
             throw indicesWithPointInTime();
         }
         if (RemoteNames.isRemote(expression, whole.settings())) {
             throw SearchException.invalid("this API does not support remote indices [" + expression + "]");
         }
         requireKnown(now);
-        List<ResolvedIndex> indices = pit
+        List<ResolvedIndex> resolved = pit
                 ? List.of()
                 : IndexResolver.resolve(now, expression, options.indices().lenientIf(!access.isUnrestricted()));
+        List<ResolvedIndex> indices = source.readsRebuilt()
+                ? resolved.stream().map(each -> rebuilt(each, whole, access)).toList()
+                : resolved;
         Supplier<Collection<IndexMapping>> mappings =
                 () -> (pit ? now.indices().values().stream() : indices.stream().map(ResolvedIndex::index))
                         .map(index -> index.getMapping())
@@ -133,6 +139,18 @@ final class SearchRequestBuilder {
         }
         return new SearchRequest(
                 caller, targets, body, options.withDefaults(now.settings()), new Cancellation(), steps);
+    }
+
+    /** The new mapping may change what the rules of a role hide. So only a user who may rebuild the index reads it. */
+    private static ResolvedIndex rebuilt(ResolvedIndex source, ClusterState state, Access access) {
+        IndexMetadata index = source.index();
+        access.require(Action.REBUILD, index);
+        return Replacements.runningRebuild(index)
+                .flatMap(_ -> state.indexByUuid(index.getSplit().getPartnerUuid()))
+                .map(target -> new ResolvedIndex(
+                        target.toBuilder().putAllAliases(index.getAliasesMap()).build(), source.names()))
+                .orElseThrow(
+                        () -> SearchException.invalid("[rebuilt] needs a running rebuild [" + index.getName() + "]"));
     }
 
     static SearchException indicesWithPointInTime() {

@@ -1,6 +1,7 @@
 package io.diagon.coordinator.core.write;
 
 import com.google.common.collect.Comparators;
+import com.google.common.collect.Lists;
 import io.diagon.cluster.ClusterBlocks;
 import io.diagon.cluster.ClusterState;
 import io.diagon.coordinator.core.access.Access;
@@ -28,6 +29,7 @@ import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.common.Failure;
 import io.diagon.protocol.node.RefreshPolicy;
 import io.diagon.protocol.script.Script;
+import io.diagon.protocol.write.VersionType;
 import io.diagon.protocol.write.WriteOperation;
 import io.diagon.protocol.write.WriteResult;
 import io.diagon.script.Scripts;
@@ -46,6 +48,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -131,6 +135,52 @@ public final class BulkExecutor {
         return executeAll(items, new BulkOptions(Access.UNRESTRICTED, refresh, timeout, 1)).stream()
                 .map(BulkItemResponse::result)
                 .toList();
+    }
+
+    /** An operation of a rebuild, and the shard of its target. */
+    public record Copied(WriteOperation operation, int shard) {
+        /** Pipelines know only the version types of clients. */
+        private WriteOperation forPipeline() {
+            return operation.toBuilder().setVersionType(VersionType.EXTERNAL).build();
+        }
+    }
+
+    /**
+     * Writes to the target of a rebuild, which no name finds. The pipelines of the index have run already. The results
+     * are in the order of the operations, and may be failures.
+     *
+     * @param pipeline may change only the sources; empty: none
+     */
+    public List<WriteResult> copy(IndexMetadata target, List<Copied> operations, String pipeline, Duration timeout) {
+        BulkItemResponse[] responses = new BulkItemResponse[operations.size()];
+        try (RequestMemory added = breaker.open()) {
+            List<BulkItem> items = operations.stream()
+                    .map(each -> new BulkItem(target.getName(), each.forPipeline(), false, null, pipeline))
+                    .toList();
+            List<DocumentIngestion.Result> ingested = pipeline.isEmpty() ? List.of() : ingest.runNamed(items, added);
+            // A lookup would have all permissions, although a user has written the query.
+            PercolatorQueries queries = PercolatorQueries.has(target)
+                    ? new PercolatorQueries(target, breaker, _ -> IndexedDocuments.FORBIDDEN)
+                    : null;
+            List<RoutedItem> routed = new ArrayList<>(items.size());
+            for (int i = 0; i < items.size(); i++) {
+                BulkItem item = items.get(i);
+                Copied copied = operations.get(i);
+                RoutedItem one = new RoutedItem(i, item, copied.operation, target, copied.shard, false);
+                try {
+                    one = pipeline.isEmpty()
+                            ? one
+                            : one.withSource(ingested.get(i).sourceOf(item));
+                    routed.add(
+                            queries == null || one.operation().getSource().isEmpty() ? one : one.withQueries(queries));
+                } catch (SearchException failure) {
+                    responses[i] = one.failed(failure);
+                }
+            }
+            new Attempts(responses, new BulkOptions(Access.UNRESTRICTED, RefreshPolicy.NONE, timeout, 1))
+                    .send(new SemanticDocuments(embeddings, breaker, added).embed(routed, responses));
+        }
+        return Stream.of(responses).map(BulkItemResponse::result).toList();
     }
 
     /** Is comparable, so a hash table stays fast if a sender chooses names with the same hash. */
@@ -231,14 +281,25 @@ public final class BulkExecutor {
             for (List<RoutedItem> pending = items; !pending.isEmpty(); ) {
                 ClusterState state = watcher.current();
                 BulkAttempt attempt = next(state);
-                List<RoutedItem> toRetry = attempt.run(
-                        state.table().unlisted().isEmpty()
-                                ? pending
-                                : pending.stream()
-                                        .map(item -> item.after(state))
-                                        .toList());
+                List<RoutedItem> toRetry =
+                        attempt.run(state.table().unlisted().isEmpty() ? pending : followReplacements(pending, state));
                 pending = awaitRetry(attempt, toRetry);
             }
+        }
+
+        /** Returns the items in their present indices. Those that were prepared for another mapping start again. */
+        private List<RoutedItem> followReplacements(List<RoutedItem> items, ClusterState state) {
+            Map<Boolean, List<RoutedItem>> isOutdated =
+                    items.stream().collect(Collectors.partitioningBy(item -> item.needsPreparation(state)));
+            List<RoutedItem> outdated = isOutdated.getOrDefault(true, List.of());
+            if (!outdated.isEmpty()) {
+                var repeated = updates.execute(Lists.transform(outdated, RoutedItem::unprepared), options)
+                        .iterator();
+                outdated.forEach(item -> responses[item.position()] = repeated.next());
+            }
+            return isOutdated.getOrDefault(false, List.of()).stream()
+                    .map(item -> item.after(state))
+                    .toList();
         }
 
         /** Waits for a newer state if it is needed, and returns the items for the next attempt. */

@@ -57,7 +57,21 @@ final class DocumentIngestion {
      * @param item what is left to execute
      * @param response the response if the document failed or was dropped; null: the item is to be executed
      */
-    record Result(BulkItem item, @Nullable BulkItemResponse response) {}
+    record Result(BulkItem item, @Nullable BulkItemResponse response) {
+        /** Fails unless the pipeline has changed at most the source of the given item. */
+        ByteString sourceOf(BulkItem given) {
+            if (response != null && response.hasFailed()) {
+                throw new SearchException(response.result().getFailure());
+            }
+            if (response != null
+                    || !item.index().equals(given.index())
+                    || !item.operation().getId().equals(given.operation().getId())
+                    || !item.operation().getRouting().equals(given.operation().getRouting())) {
+                throw SearchException.invalid("the pipeline drops the document, or changes its index, id or routing");
+            }
+            return item.operation().getSource();
+        }
+    }
 
     /** Whether the item has a pipeline. */
     boolean isNeeded(BulkItem item) {

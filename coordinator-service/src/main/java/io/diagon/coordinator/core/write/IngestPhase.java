@@ -64,6 +64,13 @@ final class IngestPhase {
         }
     }
 
+    /** Runs only the pipelines that the items name. An item cannot go to another index. */
+    List<DocumentIngestion.Result> runNamed(List<BulkItem> items, RequestMemory added) {
+        DocumentIngestion ingestion =
+                new DocumentIngestion(pipelines, added, new IndexPipelines(ClusterState.UNKNOWN), (_, _) -> {});
+        return pipelines.call(() -> items.stream().map(ingestion::run).toList());
+    }
+
     private boolean areUsed(ClusterState current) {
         Usage known = usage;
         if (known.version != current.version() || !known.clusterUuid.equals(current.clusterUuid())) {

@@ -2,6 +2,7 @@ package io.diagon.coordinator.core.write;
 
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.Replacements;
 import io.diagon.coordinator.core.cluster.RequestFingerprint;
 import io.diagon.coordinator.core.index.WriteTarget;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkItem;
@@ -9,6 +10,7 @@ import io.diagon.coordinator.core.write.BulkExecutor.BulkItemResponse;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.lifecycle.Replacement;
 import io.diagon.protocol.lifecycle.Split;
 import io.diagon.protocol.write.VersionType;
 import io.diagon.protocol.write.WriteOperation;
@@ -58,7 +60,7 @@ record RoutedItem(
         return new RoutedItem(position, item, operation.build(), target.index(), shard, false);
     }
 
-    /** The item in the index that has replaced its own by a split; the same item if there was no split. */
+    /** The item in the index that has replaced its own by a split or a rebuild; otherwise the same item. */
     RoutedItem after(ClusterState state) {
         return state.indexByUuid(index.getUuid())
                 .filter(known -> known.getSplit().getPhase() == Split.Phase.RETIRED)
@@ -72,6 +74,27 @@ record RoutedItem(
                                 maybeApplied)
                         .after(state))
                 .orElse(this);
+    }
+
+    /** Whether a rebuild has replaced its index, and the old or the new mapping needs more than a new shard. */
+    boolean needsPreparation(ClusterState state) {
+        IndexMetadata present = state.indices().get(index.getName());
+        return present != null
+                && Replacements.since(index.getUuid(), present).orElse(List.of()).stream()
+                        .anyMatch(Replacement::hasRebuilt)
+                && (TranslatedUpdates.needsCoordinator(index.getMapping())
+                        || TranslatedUpdates.needsCoordinator(present.getMapping())
+                        || present.getMapping().getRoutingRequired());
+    }
+
+    /** The item as its client has sent it. It keeps a generated id that an earlier attempt may have written. */
+    BulkItem unprepared() {
+        return maybeApplied
+                ? item.with(item.operation().toBuilder()
+                        .setId(operation.getId())
+                        .setType(operation.getType())
+                        .build())
+                : item;
     }
 
     boolean hasOlderMapping(ClusterState state) {

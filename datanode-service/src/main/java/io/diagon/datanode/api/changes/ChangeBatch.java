@@ -1,10 +1,11 @@
 package io.diagon.datanode.api.changes;
 
-import java.util.ArrayList;
-import io.diagon.protocol.changes.Change;
-import java.util.List;
 import io.diagon.datanode.base.admission.ResponseMemory;
+import io.diagon.protocol.changes.Change;
 import io.diagon.protocol.write.WriteOperation;
+import java.util.ArrayList;
+import java.util.List;
+
 /** Collects the changes of one shard until they reach the limits of a response. One thread at a time uses it. */
 final class ChangeBatch {
     /** The heap of a change besides its bytes. */

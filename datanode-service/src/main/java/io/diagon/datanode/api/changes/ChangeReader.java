@@ -1,33 +1,34 @@
 package io.diagon.datanode.api.changes;
 
-import java.util.ArrayList;
-import io.diagon.protocol.changes.AwaitChangesRequest;
-import io.diagon.protocol.changes.AwaitChangesResponse;
-import io.grpc.Context;
-import java.util.concurrent.CountDownLatch;
-import io.diagon.index.DocumentRouter;
-import java.time.Duration;
-import io.diagon.error.ErrorCode;
-import io.diagon.datanode.storage.shard.GlobalCheckpoint;
-import io.diagon.protocol.cluster.IndexMetadata;
-import io.diagon.datanode.storage.shard.IndexShard;
-import java.util.List;
-import io.diagon.protocol.replication.LogRecord;
-import io.diagon.datanode.storage.translog.LogRecords;
+import com.google.common.util.concurrent.Uninterruptibles;
+import io.diagon.cluster.ShardKey;
+import io.diagon.datanode.base.admission.ResponseMemory;
+import io.diagon.datanode.base.admission.WorkerPool;
 import io.diagon.datanode.lifecycle.replication.PrimaryGroup;
 import io.diagon.datanode.lifecycle.replication.PrimaryGroups;
+import io.diagon.datanode.storage.shard.GlobalCheckpoint;
+import io.diagon.datanode.storage.shard.IndexShard;
+import io.diagon.datanode.storage.shard.ShardRegistry;
+import io.diagon.datanode.storage.translog.LogRecords;
+import io.diagon.error.ErrorCode;
+import io.diagon.error.SearchException;
+import io.diagon.index.DocumentRouter;
+import io.diagon.protocol.changes.AwaitChangesRequest;
+import io.diagon.protocol.changes.AwaitChangesResponse;
 import io.diagon.protocol.changes.ReadChangesRequest;
 import io.diagon.protocol.changes.ReadChangesResponse;
-import io.diagon.datanode.base.admission.ResponseMemory;
-import io.diagon.error.SearchException;
 import io.diagon.protocol.changes.ShardChanges;
-import io.diagon.cluster.ShardKey;
 import io.diagon.protocol.changes.ShardPosition;
 import io.diagon.protocol.changes.ShardRead;
-import io.diagon.datanode.storage.shard.ShardRegistry;
-import com.google.common.util.concurrent.Uninterruptibles;
-import io.diagon.datanode.base.admission.WorkerPool;
+import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.replication.LogRecord;
 import io.diagon.protocol.write.WriteOperation;
+import io.grpc.Context;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+
 /**
  * Reads the changes of primaries for coordinators. A reader gets only operations that all in-sync copies have, and that
  * this copy has synced. It keeps nothing for a reader. Runs on threads that may block. Thread-safe.
@@ -78,10 +79,13 @@ public final class ChangeReader {
         if (!group.coversEarlierTerms(acknowledged(shard) - 1)) { // an earlier primary may have acknowledged more
             group.awaitAcknowledged(shard.replicationState().maxSeqNo(), WAIT_MILLIS);
         }
-        ShardPosition start = locate(read, shard, group).setPrimaryTerm(group.term()).build();
+        ShardPosition start =
+                locate(read, shard, group).setPrimaryTerm(group.term()).build();
         long end = acknowledged(shard);
         long next = start.getNextSeqNo();
-        if (batch.hasRoom() && next < start.getDocumentsEnd()) {
+        if (read.hasTombstones()) {
+            next = batch.hasRoom() ? pool.call(() -> LiveDocuments.readTombstones(shard, start, batch)) : next;
+        } else if (batch.hasRoom() && next < start.getDocumentsEnd()) {
             next = pool.orRemote(shard.remote().mayWait()).call(() -> LiveDocuments.read(shard, start, batch));
             // The view may lack a document that an operation has replaced. No failover must undo that operation.
             group.awaitAcknowledged(shard.replicationState().maxSeqNo(), WAIT_MILLIS);
@@ -107,11 +111,12 @@ public final class ChangeReader {
         ShardPosition.Builder position = ShardPosition.newBuilder();
         return switch (read.getStartCase()) {
             case POSITION -> requireSameLog(read.getPosition(), shard, group.term()).toBuilder();
+            case TOMBSTONES -> read.getTombstones().toBuilder();
             case FROM_NOW, START_NOT_SET -> position.setNextSeqNo(acknowledged(shard));
             case FROM_MILLIS ->
-                position.setNextSeqNo(
-                        pool.call(() -> shard.retainedLog().seqNoAt(read.getFromMillis(), acknowledged(shard) - 1))
-                                .orElseThrow(() -> expired(shard, "its log does not reach back to that time")));
+                position.setNextSeqNo(pool.call(
+                                () -> shard.retainedLog().seqNoAt(read.getFromMillis(), acknowledged(shard) - 1))
+                        .orElseThrow(() -> expired(shard, "its log does not reach back to that time")));
             case FROM_DOCUMENTS -> position.setDocumentsEnd(acknowledged(shard));
         };
     }
@@ -190,8 +195,8 @@ public final class ChangeReader {
             }
             Context.current().addListener(_ -> listener.run(), Runnable::run);
             return AwaitChangesResponse.newBuilder()
-                    .setHasChanges(Uninterruptibles.awaitUninterruptibly(
-                            changed, Duration.ofMillis(request.getWaitMillis())))
+                    .setHasChanges(
+                            Uninterruptibles.awaitUninterruptibly(changed, Duration.ofMillis(request.getWaitMillis())))
                     .build();
         } finally {
             watched.forEach(checkpoint -> checkpoint.removeListener(listener));

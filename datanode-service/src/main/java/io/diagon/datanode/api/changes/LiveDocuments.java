@@ -1,28 +1,33 @@
 package io.diagon.datanode.api.changes;
 
-import java.util.Arrays;
+import com.google.common.primitives.Ints;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.CodedInputStream;
+import io.diagon.datanode.base.admission.ResponseMemory;
+import io.diagon.datanode.storage.shard.IndexShard;
+import io.diagon.engine.Cancellation;
 import io.diagon.engine.EngineSearcher;
 import io.diagon.engine.EngineView;
-import io.diagon.error.ErrorCode;
-import io.diagon.protocol.search.FetchSpec;
-import io.diagon.protocol.search.FetchedDocument;
-import java.io.IOException;
-import io.diagon.settings.IndexSettings;
-import io.diagon.datanode.storage.shard.IndexShard;
-import com.google.common.primitives.Ints;
+import io.diagon.protocol.changes.ShardPosition;
+import io.diagon.protocol.common.Value;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.query.RangeQuery;
-import io.diagon.datanode.base.admission.ResponseMemory;
-import io.diagon.error.SearchException;
+import io.diagon.protocol.search.FetchSpec;
+import io.diagon.protocol.search.FetchedDocument;
 import io.diagon.protocol.search.ShardFetchResponse;
-import io.diagon.protocol.changes.ShardPosition;
 import io.diagon.protocol.search.ShardSearchRequest;
 import io.diagon.protocol.search.ShardSearchResponse;
 import io.diagon.protocol.search.SortField;
-import io.diagon.protocol.common.Value;
+import io.diagon.protocol.search.TopHits;
+import io.diagon.protocol.write.GetRequest;
+import io.diagon.protocol.write.GetResponse;
 import io.diagon.protocol.write.WriteOperation;
+import io.diagon.settings.IndexSettings;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.Arrays;
+import java.util.List;
+
 /**
  * Reads the documents of a shard by ascending sequence numbers, as if they were its log. A document that changes
  * meanwhile gets a higher number, so the real log has it. Any copy can continue a read. Needs a platform thread.
@@ -67,9 +72,8 @@ final class LiveDocuments {
                 .toByteString();
         ResponseMemory memory = batch.memory();
         try (EngineSearcher searcher = shard.engine().acquireSearcher()) {
-            int[] docs = Ints.toArray(ShardSearchResponse.parseFrom(searcher.search(search, 0, 0, memory.cancellation()))
-                    .getTopHits()
-                    .getDocsList());
+            int[] docs =
+                    Ints.toArray(search(searcher, search, memory.cancellation()).getDocsList());
             int done = 0;
             long next = end;
             while (done < docs.length && batch.hasRoom()) {
@@ -89,8 +93,44 @@ final class LiveDocuments {
             }
             return done == docs.length && done < size ? end : next;
         } catch (IOException malformed) {
-            throw new SearchException(ErrorCode.INTERNAL, "the answer of the engine is malformed", malformed);
+            throw new UncheckedIOException(malformed);
         }
+    }
+
+    static TopHits search(EngineSearcher searcher, ByteString request, Cancellation cancellation) {
+        try {
+            return ShardSearchResponse.parseFrom(searcher.search(request, 0, 0, cancellation))
+                    .getTopHits();
+        } catch (IOException malformed) {
+            throw new UncheckedIOException(malformed);
+        }
+    }
+
+    /** Adds the next deletions whose versions still count, and returns the sequence number after the last one. */
+    static long readTombstones(IndexShard shard, ShardPosition from, ChangeBatch batch) {
+        GetRequest.Builder request = GetRequest.newBuilder();
+        request.getTombstonesBuilder()
+                .setFirstSeqNo(from.getNextSeqNo())
+                .setLastSeqNo(from.getDocumentsEnd() - 1)
+                .setSize(batch.remainingChanges())
+                .setNowMillis(System.currentTimeMillis())
+                .setGcDeletesMillis(shard.settings().gcDeletesMillis());
+        shard.remote().resume();
+        List<GetResponse.Document> deleted = batch.memory()
+                .read(
+                        "<changes>",
+                        GetResponse::getSerializedSize,
+                        () -> shard.engine().get(request.build()))
+                .getDocumentsList();
+        deleted.forEach(each -> batch.add(
+                WriteOperation.newBuilder()
+                        .setType(WriteOperation.Type.DELETE)
+                        .setId(each.getId())
+                        .setVersion(each.getVersion())
+                        .setSeqNo(each.getSeqNo())
+                        .build(),
+                0));
+        return deleted.isEmpty() ? from.getDocumentsEnd() : deleted.getLast().getSeqNo() + 1;
     }
 
     private static WriteOperation asOperation(FetchedDocument document) {

@@ -1,11 +1,8 @@
 package io.diagon.datanode.api.rpc;
 
-import io.diagon.protocol.changes.AwaitChangesRequest;
-import io.diagon.protocol.changes.AwaitChangesResponse;
-import io.diagon.datanode.api.changes.ChangeReader;
-import io.diagon.protocol.changes.ReadChangesRequest;
-import io.diagon.protocol.changes.ReadChangesResponse;
 import io.diagon.cluster.ClusterState;
+import io.diagon.datanode.api.changes.ChangeReader;
+import io.diagon.datanode.api.changes.ShardCounts;
 import io.diagon.datanode.api.write.PrimaryWriter;
 import io.diagon.datanode.api.write.ShardReader;
 import io.diagon.error.SearchException;
@@ -13,6 +10,12 @@ import io.diagon.memory.CurrentUser;
 import io.diagon.memory.MessageHeap;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
+import io.diagon.protocol.changes.AwaitChangesRequest;
+import io.diagon.protocol.changes.AwaitChangesResponse;
+import io.diagon.protocol.changes.CountShardsRequest;
+import io.diagon.protocol.changes.CountShardsResponse;
+import io.diagon.protocol.changes.ReadChangesRequest;
+import io.diagon.protocol.changes.ReadChangesResponse;
 import io.diagon.protocol.node.NodeBulkRequest;
 import io.diagon.protocol.node.NodeBulkResponse;
 import io.diagon.protocol.node.NodeGetRequest;
@@ -39,6 +42,7 @@ public final class ShardWriteGrpcService extends ShardWriteServiceGrpc.ShardWrit
     private final PrimaryWriter writer;
     private final ShardReader reader;
     private final ChangeReader changes;
+    private final ShardCounts counts;
     private final Executor executor;
     private final RequestBreaker breaker;
     private final Supplier<ClusterState> state;
@@ -48,6 +52,7 @@ public final class ShardWriteGrpcService extends ShardWriteServiceGrpc.ShardWrit
             PrimaryWriter writer,
             ShardReader reader,
             ChangeReader changes,
+            ShardCounts counts,
             Executor executor,
             RequestBreaker breaker,
             Supplier<ClusterState> state) {
@@ -56,6 +61,7 @@ public final class ShardWriteGrpcService extends ShardWriteServiceGrpc.ShardWrit
         this.writer = writer;
         this.reader = reader;
         this.changes = changes;
+        this.counts = counts;
         this.executor = executor;
     }
 
@@ -145,5 +151,15 @@ public final class ShardWriteGrpcService extends ShardWriteServiceGrpc.ShardWrit
     @Override
     public void awaitChanges(AwaitChangesRequest request, StreamObserver<AwaitChangesResponse> observer) {
         Calls.answer(observer, () -> changes.await(request));
+    }
+
+    @Override
+    public void countShards(CountShardsRequest request, StreamObserver<CountShardsResponse> observer) {
+        Calls.answer(
+                observer,
+                () -> CountShardsResponse.newBuilder()
+                        .addAllShards(Calls.each(
+                                request.getShardsList(), executor, id -> counts.count(id, request.getStateVersion())))
+                        .build());
     }
 }

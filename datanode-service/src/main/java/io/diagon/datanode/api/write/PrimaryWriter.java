@@ -18,7 +18,6 @@ import io.diagon.memory.MemoryAccount;
 import io.diagon.memory.RequestBreaker;
 import io.diagon.memory.RequestMemory;
 import io.diagon.protocol.cluster.IndexMetadata;
-import io.diagon.protocol.lifecycle.Split;
 import io.diagon.protocol.node.RefreshPolicy;
 import io.diagon.protocol.node.ShardBulk;
 import io.diagon.protocol.node.ShardBulkResult;
@@ -46,6 +45,7 @@ public final class PrimaryWriter {
 
     private final ShardObserver observer;
     private final AppliedState state;
+    private final RebuildWrites rebuilds;
 
     public PrimaryWriter(
             ShardRegistry shards,
@@ -56,7 +56,9 @@ public final class PrimaryWriter {
             RequestBreaker breaker,
             DynamicMappingWriter writes,
             ShardObserver observer,
-            AppliedState state) {
+            AppliedState state,
+            RebuildWrites rebuilds) {
+        this.rebuilds = rebuilds;
         this.state = state;
         this.shards = shards;
         this.groups = groups;
@@ -109,12 +111,12 @@ public final class PrimaryWriter {
                     response,
                     () -> {
                         requireAwaited(isAbandoned);
-                        requireUnblocked(shard);
+                        requireUnblocked(shard, bulk);
                     });
             Trace parsing = trace.child("engine parse", System.nanoTime());
             batch.prepare();
             parsing.end();
-            ShardBulkResult result = write(shard.maintenance(), group, batch, refresh, timeout, writeTimeout);
+            ShardBulkResult result = write(shard, group, batch, refresh, timeout, writeTimeout);
             done = true;
             return result;
         } catch (SearchException e) {
@@ -154,18 +156,22 @@ public final class PrimaryWriter {
     }
 
     private ShardBulkResult write(
-            ShardMaintenance maintenance,
+            IndexShard shard,
             PrimaryGroup group,
             PrimaryBatch batch,
             RefreshPolicy refresh,
             long timeoutMillis,
             long writeTimeoutMillis) {
         int started = group.startedCopies();
-        int copies = Integer.MAX_VALUE;
-        do {
-            copies = Math.min(copies, group.replicate(batch, writeTimeoutMillis));
-            observer.acknowledged(batch.applied().size());
-        } while (!batch.isDone());
+        ShardMaintenance maintenance = shard.maintenance();
+        int copies = rebuilds.admit(shard, () -> {
+            int fewest = Integer.MAX_VALUE;
+            do {
+                fewest = Math.min(fewest, group.replicate(batch, writeTimeoutMillis));
+                observer.acknowledged(batch.applied().size());
+            } while (!batch.isDone());
+            return fewest;
+        });
         batch.closePrepared(); // the user chooses the length of the following waits
         // The state may have removed a replica that lacks these operations. Restored masters must hear of that.
         state.awaitStored(Duration.ofMillis(timeoutMillis));
@@ -217,14 +223,13 @@ public final class PrimaryWriter {
      * A write may arrive long after its coordinator has checked the blocks, when a clone or a snapshot has read the
      * shard. The coordinator checks again and retries, because this node may not know yet that a block has ended.
      */
-    private void requireUnblocked(IndexShard shard) {
+    private void requireUnblocked(IndexShard shard, ShardBulk bulk) {
+        long run = bulk.getOperationsCount() == 0 ? 0 : bulk.getOperations(0).getRebuildRun();
         if (state.current()
                 .indexByUuid(shard.id().getIndexUuid())
-
-                // The target of a split takes writes when this node has stored the state that makes it the index.
                 .filter(index -> ClusterBlocks.forbidsWrites(index)
                         || index.getState() == IndexMetadata.State.CLOSED
-                        || index.getSplit().getPhase() == Split.Phase.TARGET)
+                        || !rebuilds.takes(index, run))
                 .isPresent()) {
             throw new SearchException(ErrorCode.UNAVAILABLE_SHARDS, "index is closed or has a write block");
         }

@@ -2,11 +2,13 @@ package io.diagon.datanode.base.disk;
 
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.settings.ClusterSettings;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -62,6 +64,13 @@ public final class DiskSpace {
     /** How much a cache may grow; negative: it must shrink. It leaves the reserve, and as much for writes. */
     public long spareBytes() {
         return freeBytes() - 2 * reservedBytes();
+    }
+
+    /** The bytes above the high watermark in the settings of the cluster; not positive if the disk is below it. */
+    public long excessBytes(Map<String, String> settings) {
+        return ClusterSettings.DISK_ENABLED.in(settings)
+                ? ClusterSettings.DISK_HIGH.in(settings).excessBytes(totalBytes(), freeBytes())
+                : 0;
     }
 
     /**

@@ -90,7 +90,8 @@ final class UploadSchedule {
         }
         boolean isQuiet = hasMaster && !idleAfter.isNegative() && isQuietFor(idleAfter);
         // The repository lacks the retained log, so the shard needs its replicas until that has expired.
-        boolean mayLoseReplicas = isQuiet && isQuietFor(shard.settings().history().retention());
+        boolean mayLoseReplicas =
+                isQuiet && isQuietFor(shard.settings().history().retention());
         Manifest manifest = uploader.recorded();
         shard.remote().resume();
         ShardView view = shard.engine().describe();

@@ -181,8 +181,8 @@ final class ReplicaSender implements Runnable {
                 stream.await(); // if the log was trimmed, the next view has these operations
                 continue;
             }
-            stream.send(
-                    ReplicateRequest.newBuilder().setAppend(state.toBuilder().addAllRecords(records).addAllMissingRecords(missing)));
+            stream.send(ReplicateRequest.newBuilder()
+                    .setAppend(state.toBuilder().addAllRecords(records).addAllMissingRecords(missing)));
             next = records.isEmpty() ? from : LogRecords.lastSeqNo(records.getLast()) + 1;
             sent = state;
             // The network buffers hold one huge document at a time.

@@ -1,12 +1,13 @@
 package io.diagon.datanode.lifecycle.replication;
 
-import io.diagon.protocol.replication.CopyProgress;
-import java.time.Duration;
 import io.diagon.datanode.storage.shard.IndexShard;
-import java.util.List;
+import io.diagon.protocol.replication.CopyProgress;
 import io.diagon.protocol.replication.LogRecord;
-import java.util.Optional;
 import io.diagon.protocol.replication.RetainedRange;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
 /**
  * Gives a replica the part of the retained log that its views have skipped. The replica names the first operation that
  * it lacks, and gets one part at a time beside the new records. One session of a {@link ReplicaSender} uses it.

@@ -47,7 +47,9 @@ public final class Splits {
         for (IndexMetadata target : state.table().unlisted().values()) {
             IndexMetadata source =
                     state.indexByUuid(target.getSplit().getPartnerUuid()).orElse(null);
-            if (source == null || target.getSplit().getPhase() != Split.Phase.TARGET) {
+            if (source == null
+                    || target.getSplit().getPhase() != Split.Phase.TARGET
+                    || source.getSplit().hasRebuild()) {
                 continue;
             }
             for (int number = 0; number < source.getNumberOfShards(); number++) {

@@ -1,10 +1,10 @@
 package io.diagon.datanode.storage.shard;
 
-import java.util.HashMap;
-import java.util.Map;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
  * Every in-sync copy of a shard is known to have the operations up to this sequence number, so no later primary lacks

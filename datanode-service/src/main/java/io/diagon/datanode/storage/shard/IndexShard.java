@@ -1,8 +1,8 @@
 package io.diagon.datanode.storage.shard;
 
-import io.diagon.datanode.storage.translog.RetainedLog;
 import io.diagon.cluster.ShardKey;
 import io.diagon.datanode.base.recovery.RecoveryProgress;
+import io.diagon.datanode.storage.translog.RetainedLog;
 import io.diagon.datanode.storage.translog.Translog;
 import io.diagon.engine.ShardEngine;
 import io.diagon.error.ErrorCode;

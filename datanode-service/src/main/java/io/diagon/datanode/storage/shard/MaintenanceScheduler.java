@@ -1,11 +1,10 @@
 package io.diagon.datanode.storage.shard;
 
-import io.diagon.settings.ClusterSettings;
-import io.diagon.datanode.base.disk.DiskSpace;
-import io.diagon.datanode.storage.translog.RetainedLog;
 import io.diagon.cluster.ClusterState;
 import io.diagon.datanode.base.admission.ThreadPools;
 import io.diagon.datanode.base.admission.WorkerPool;
+import io.diagon.datanode.base.disk.DiskSpace;
+import io.diagon.datanode.storage.translog.RetainedLog;
 import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
 import io.diagon.settings.ShardRuleSettings;
@@ -81,7 +80,8 @@ public final class MaintenanceScheduler {
     private final DiskSpace disk;
     private final Map<IndexShard, Tasks> tasks = new HashMap<>();
 
-    public MaintenanceScheduler(ShardRegistry registry, ThreadPools pools, Supplier<ClusterState> state, DiskSpace disk) {
+    public MaintenanceScheduler(
+            ShardRegistry registry, ThreadPools pools, Supplier<ClusterState> state, DiskSpace disk) {
         this.disk = disk;
         this.state = state;
         this.registry = registry;
@@ -165,10 +165,7 @@ public final class MaintenanceScheduler {
         log.follow(limits);
         long bytes = log.bytes();
         if (bytes > 0) {
-            Map<String, String> cluster = state.get().settings();
-            long excess = ClusterSettings.DISK_ENABLED.in(cluster)
-                    ? ClusterSettings.DISK_HIGH.in(cluster).excessBytes(disk.totalBytes(), disk.freeBytes())
-                    : 0;
+            long excess = disk.excessBytes(state.get().settings());
             log.expire(
                     System.currentTimeMillis() - limits.retention().toMillis(),
                     Math.min(limits.maxBytes(), excess > 0 ? bytes - excess : Long.MAX_VALUE));

@@ -1,5 +1,6 @@
 package io.diagon.datanode.storage.shard;
 
+import io.diagon.cluster.Replacements;
 import io.diagon.datanode.storage.translog.RetainedLog;
 import io.diagon.engine.NativeGroups;
 import io.diagon.index.IndexSortSettings;
@@ -53,6 +54,9 @@ public record ShardSettings(
     /** The log starts a new file when the current one is larger than this. */
     static final long GENERATION_THRESHOLD_BYTES = 64L << 20;
 
+    /** Only its size limits the log that a rebuild follows. */
+    private static final Duration REBUILD_RETENTION = Duration.ofDays(365);
+
     /** A split fails if its new shards fall behind by more than this. */
     private static final long SPLIT_RETENTION_BYTES = 8L << 30;
 
@@ -78,7 +82,10 @@ public record ShardSettings(
                 IndexSettings.MAX_REFRESH_LISTENERS.in(settings),
                 retentionBytes(index),
                 new RetainedLog.Limits(
-                        IndexSettings.HISTORY_RETENTION.in(settings), IndexSettings.HISTORY_MAX_SIZE.in(settings)),
+                        Replacements.runningRebuild(index).isPresent()
+                                ? REBUILD_RETENTION
+                                : IndexSettings.HISTORY_RETENTION.in(settings),
+                        IndexSettings.HISTORY_MAX_SIZE.in(settings)),
                 IndexSettings.MIN_IN_SYNC.in(settings),
                 IndexSettings.TOTAL_FIELDS_LIMIT.in(settings),
                 IndexSettings.DEPTH_LIMIT.in(settings),
@@ -90,7 +97,9 @@ public record ShardSettings(
 
     private static long retentionBytes(IndexMetadata index) {
         Split.Phase phase = index.getSplit().getPhase();
-        return index.hasSplit() && (phase == Split.Phase.FILLING || phase == Split.Phase.HANDOFF)
+        return index.hasSplit()
+                        && !index.getSplit().hasRebuild()
+                        && (phase == Split.Phase.FILLING || phase == Split.Phase.HANDOFF)
                 ? SPLIT_RETENTION_BYTES
                 : 0;
     }

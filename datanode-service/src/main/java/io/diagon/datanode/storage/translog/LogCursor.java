@@ -1,8 +1,5 @@
 package io.diagon.datanode.storage.translog;
 
-import java.util.function.LongFunction;
-import org.jspecify.annotations.Nullable;
-import java.nio.file.Path;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.replication.LogRecord;
@@ -11,9 +8,12 @@ import java.io.DataInputStream;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntConsumer;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Reads a log while it is being written to. Keeps no file open between reads. Not thread-safe. */
 public final class LogCursor {

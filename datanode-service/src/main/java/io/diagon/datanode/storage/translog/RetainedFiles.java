@@ -1,20 +1,21 @@
 package io.diagon.datanode.storage.translog;
 
-import java.util.SequencedCollection;
 import io.diagon.files.DurableFiles;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.List;
 import io.diagon.protocol.replication.LogRecord;
-import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.NavigableMap;
-import org.jspecify.annotations.Nullable;
-import java.util.Objects;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.regex.Pattern;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.SequencedCollection;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The files of a {@link RetainedLog}. They have the format of generations, and never change, so a split can link them.
  * A name has the first and the last sequence number, and the time of the last record. So an opening reads no file.
@@ -75,7 +76,8 @@ final class RetainedFiles {
             Files.delete(path);
             return;
         }
-        for (Generation replaced : List.copyOf(byFirstSeqNo.subMap(first, true, last, true).values())) {
+        for (Generation replaced :
+                List.copyOf(byFirstSeqNo.subMap(first, true, last, true).values())) {
             delete(replaced);
         }
         long size = Files.size(path);

@@ -1,29 +1,30 @@
 package io.diagon.datanode.storage.translog;
 
-import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.Deque;
-import io.diagon.files.DurableFiles;
-import java.time.Duration;
 import io.diagon.error.ErrorCode;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.function.IntConsumer;
-import java.util.List;
+import io.diagon.error.SearchException;
+import io.diagon.files.DurableFiles;
 import io.diagon.protocol.replication.LogRecord;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
+import io.diagon.protocol.replication.RetainedRange;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.Deque;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.nio.file.Path;
-import java.util.function.Predicate;
+import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.locks.ReentrantLock;
-import io.diagon.protocol.replication.RetainedRange;
-import io.diagon.error.SearchException;
-import java.nio.file.StandardCopyOption;
-import java.util.stream.Stream;
+import java.util.function.IntConsumer;
+import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
 /**
  * Keeps the committed operations of a copy for the change feed, and reads them together with those of the translog.
  *

@@ -3,6 +3,7 @@ package io.diagon.datanode.base.disk;
 import io.diagon.cluster.ClusterState;
 import io.diagon.datanode.api.rpc.ReplicationGrpcService;
 import io.diagon.datanode.api.write.PrimaryWriter;
+import io.diagon.datanode.api.write.RebuildWrites;
 import io.diagon.datanode.base.admission.IndexingPressure;
 import io.diagon.datanode.base.admission.ScriptPool;
 import io.diagon.datanode.base.admission.WorkerPool;
@@ -110,7 +111,8 @@ final class RecordedCopies implements AutoCloseable {
                 new RequestBreaker(() -> Long.MAX_VALUE),
                 writes,
                 ShardObserver.NONE,
-                new AppliedState());
+                new AppliedState(),
+                new RebuildWrites(new AppliedState(), diskSpace));
         here.put(open(disk, PRIMARY, new RememberingEngine.Provider(faults)));
         openReplica();
         groups.reconcile(Set.of(primary().key()));

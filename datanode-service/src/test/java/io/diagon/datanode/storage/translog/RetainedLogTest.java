@@ -1,20 +1,21 @@
 package io.diagon.datanode.storage.translog;
 
-import java.util.ArrayList;
-import java.time.Duration;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.stream.IntStream;
-import java.util.List;
-import io.diagon.protocol.replication.LogRecord;
-import java.util.OptionalLong;
-import java.nio.file.Path;
-import io.diagon.protocol.replication.RetainedRange;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import io.diagon.protocol.write.WriteOperation;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import io.diagon.protocol.replication.LogRecord;
+import io.diagon.protocol.replication.RetainedRange;
+import io.diagon.protocol.write.WriteOperation;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class RetainedLogTest {
     private static final RetainedLog.Limits LIMITS = new RetainedLog.Limits(Duration.ofMillis(800), Long.MAX_VALUE);
@@ -60,7 +61,9 @@ class RetainedLogTest {
 
         List<Path> files() throws IOException {
             try (Stream<Path> all = Files.list(path.resolve("retained"))) {
-                return all.filter(file -> file.toString().endsWith(".tlog")).sorted().toList();
+                return all.filter(file -> file.toString().endsWith(".tlog"))
+                        .sorted()
+                        .toList();
             }
         }
 

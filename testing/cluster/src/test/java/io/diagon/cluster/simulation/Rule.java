@@ -33,11 +33,8 @@ enum Rule {
             "shard.trimLog(translog, commit(),",
             "shard.trimLog(translog, Math.max(commit(), shard.replicationState().maxSeqNo()),"),
     FEED_ONLY_ACKNOWLEDGED_CHANGES(
-            "datanode/api/changes/ChangeReader",
-            "globalCheckpoint().get() + 1",
-            "maxSeqNo() + 1"),
-    COPY_THE_RETAINED_LOG(
-            "datanode/lifecycle/replication/ReplicaSession", ".ifPresent(progress::setMissingSeqNo)", ""),
+            "datanode/api/changes/ChangeReader", "globalCheckpoint().get() + 1", "maxSeqNo() + 1"),
+    COPY_THE_RETAINED_LOG("datanode/lifecycle/replication/ReplicaSession", ".ifPresent(progress::setMissingSeqNo)", ""),
     REPLAY_BEFORE_A_PROMOTION(
             "datanode/storage/shard/IndexShard", "new LogReplay(this, open, writes)::run", "() -> {}"),
     REFRESH_WAITS_FOR_THE_COPIES(

@@ -1,19 +1,20 @@
 package io.diagon.cluster.simulation;
 
-import io.diagon.protocol.changes.Change;
 import io.diagon.cluster.ClusterState;
-import io.diagon.error.ErrorCode;
-import java.util.HashMap;
-import io.diagon.settings.IndexSettings;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import io.diagon.protocol.changes.ReadChangesRequest;
 import io.diagon.cluster.simulation.jvm.Scheduler;
+import io.diagon.error.ErrorCode;
+import io.diagon.protocol.changes.Change;
+import io.diagon.protocol.changes.ReadChangesRequest;
 import io.diagon.protocol.changes.ShardChanges;
 import io.diagon.protocol.changes.ShardPosition;
 import io.diagon.protocol.changes.ShardRead;
 import io.diagon.protocol.write.WriteOperation;
+import io.diagon.settings.IndexSettings;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
 /**
  * Reads the change feed as a coordinator does. Each change that it gets counts as acknowledged, so the {@link History}
  * fails if the cluster loses or replaces one.
@@ -49,7 +50,8 @@ final class SimulatedFeed {
         for (int shard = 0; isOn() && shard < cluster.index().getNumberOfShards(); shard++) {
             ShardPosition start = ShardPosition.getDefaultInstance();
             for (ShardPosition position : List.of(positions.getOrDefault(shard, start), start)) {
-                while (position.getNextSeqNo() <= cluster.history.acknowledged(shard).lastKey()) {
+                while (position.getNextSeqNo()
+                        <= cluster.history.acknowledged(shard).lastKey()) {
                     Invariant.require(time.millis() < end, "the feed lacks an acknowledged write", shard, position);
                     position = read(shard, position).orElse(position);
                     time.sleep(20);

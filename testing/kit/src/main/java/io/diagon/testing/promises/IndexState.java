@@ -76,6 +76,28 @@ public enum IndexState {
             assertThat(index.shards.count()).isEqualTo(4);
         }
     },
+    /** The new index has all documents, and waits for its switch. */
+    IN_REBUILD {
+        @Override
+        void enter(TableIndex index) {
+            index.post("_rebuild", "{\"switch\": \"manual\"}");
+        }
+
+        @Override
+        boolean isReached(TableIndex index) {
+            return index.send("GET", "/" + index.name + "/_rebuild", "")
+                    .toString()
+                    .contains("ready");
+        }
+    },
+    REBUILT {
+        @Override
+        void enter(TableIndex index) {
+            index.post("_rebuild", """
+                {"settings": {"number_of_shards": 3}, "mappings": {"properties": {"stock": {"type": "integer"}}}}""");
+            assertThat(index.shards.count()).isEqualTo(3);
+        }
+    },
     CLONED {
         @Override
         void enter(TableIndex index) {

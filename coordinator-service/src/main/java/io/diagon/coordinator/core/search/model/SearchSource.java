@@ -18,4 +18,9 @@ public interface SearchSource {
     default boolean hasPointInTime() {
         return false;
     }
+
+    /** Whether the search reads the new indices of running rebuilds. */
+    default boolean readsRebuilt() {
+        return false;
+    }
 }
