@@ -3,6 +3,7 @@ import {Copy, Dialog, SortHeader, Table, html, useState} from '../parts/dom.js';
 import {valuesAt} from '../parts/fields.js';
 import {counted, dateTime, number} from '../parts/format.js';
 import {Json} from '../parts/json.js';
+import {TailTitle} from './live.js';
 import {MAX_HITS, PAGE_SIZE, isDimension, isRollup} from './search.js';
 
 const DEFAULT_COLUMNS = 5;
@@ -39,7 +40,8 @@ function groupColumns(columns) {
   return [...dimensions, ...summaries.slice(0, DEFAULT_COLUMNS - 1)];
 }
 
-export function Hits({response: {hits, took}, fields, columns: names, sort, page, update, children}) {
+/** With a tail, the table has its hits instead of those of the response, and has neither a sort nor pages. */
+export function Hits({response: {hits, took}, tail, fields, columns: names, sort, page, update, children}) {
   const [dialog, setDialog] = useState();
   const hasGroups = isRollup(fields);
   const all = fields.filter(field => field.source === field.name).concat(hasGroups ? DOC_COUNT : []);
@@ -51,28 +53,32 @@ export function Hits({response: {hits, took}, fields, columns: names, sort, page
     (columns.includes(field) ? columns.filter(each => each !== field) : [...columns, field]).forEach(each => parameters.append('column', each.name));
   });
   function header(column) {
-    const field = fields.find(each => each.source === column.name && each.isAggregatable && each.kind !== 'other');
+    const field = !tail && fields.find(each => each.source === column.name && each.isAggregatable && each.kind !== 'other');
     const order = field && sort?.field === field && sort.order;
     const next = parameters => (order === 'asc' ? parameters.delete('sort') : parameters.set('sort', `${field.name}:${order ? 'asc' : 'desc'}`));
-    return field ? html`<${SortHeader} order=${order} isNumber=${column.kind === 'number'} onSort=${() => update(next)}>${column.name}<//>` : html`<th>${column.name}</th>`;
+    return field ? html`<${SortHeader} order=${order} isNumber=${column.kind === 'number'} onSort=${() => update(next)}>${column.name}<//>` : html`<th class=${column.kind === 'number' && 'number'}>${column.name}</th>`;
   }
   const turn = to => () => update(parameters => parameters.set('page', to));
   const end = page * PAGE_SIZE + hits.hits.length;
+  const rows = tail?.hits ?? hits.hits;
+  const none = tail ? tail.isFollowing && 'Waiting for new hits.' : 'Nothing matches. Try fewer words, or remove a filter.';
   return html`
     <section class="card hits">
       <header class="row spread">
-        <h2 aria-live="polite">${counted(hits.total.value, hasGroups ? 'group' : 'hit')} <span class="muted">in ${number(took)} ms</span></h2>
+        ${tail ? html`<${TailTitle} tail=${tail} />` : html`
+          <h2 aria-live="polite">${counted(hits.total.value, hasGroups ? 'group' : 'hit')} <span class="muted">in ${number(took)} ms</span></h2>`}
         <div class="row"><button onClick=${() => setDialog('columns')}>Columns</button>${children}</div>
       </header>
-      ${hits.hits.length === 0 ? html`<p class="empty">Nothing matches. Try fewer words, or remove a filter.</p>` : html`
+      ${rows.length === 0 ? html`<p class="empty">${none}</p>` : html`
         <${Table} label="Hits">
           <tr>${columns.map(header)}<th><span class="hidden">Document</span></th></tr>
-          ${hits.hits.map(hit => html`
-            <tr key=${hit._index + '/' + hit._id}>
+          ${rows.map(hit => html`
+            <tr key=${hit.key ?? hit._index + '/' + hit._id}>
               ${columns.map(field => html`<${Cell} hit=${hit} field=${field} fields=${fields} />`)}
               <td class="number"><button class="plain muted" aria-label="JSON of document ${hit._id}" onClick=${() => setDialog(hit)}>JSON</button></td>
             </tr>`)}
-        <//>
+        <//>`}
+      ${!tail && rows.length > 0 && html`
         <footer class="row spread">
           <span class="muted">${number(page * PAGE_SIZE + 1)} to ${number(end)}</span>
           <div class="row">

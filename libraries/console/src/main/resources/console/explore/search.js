@@ -3,6 +3,7 @@ import {indexPath, post} from '../parts/api.js';
 
 export const PAGE_SIZE = 20;
 export const MAX_HITS = 10_000; // the default of index.max_result_window
+export const LIVE_HITS = 200;
 const MAX_FACETS = 5;
 const BUCKETS = 60;
 
@@ -94,18 +95,27 @@ export function histogram(field, stats, filters) {
   return {histogram: {field: field.name, interval: STEPS.find(step => step >= Math.max(smallest, (max - min) / BUCKETS)) ?? STEPS.at(-1)}};
 }
 
-export function searchRequest({index, words, filters, fields, facets, chart, sort, page}) {
+function highlight(fields) {
   const highlighted = fields.filter(field => field.kind === 'text').map(field => [field.name, {}]);
+  return {encoder: 'html', fragment_size: 200, number_of_fragments: 2, fields: Object.fromEntries(highlighted)};
+}
+
+export function searchRequest({index, words, filters, fields, facets, chart, sort, page}) {
   return post(indexPath(index, '/_search'), {
     query: query(words, filters, fields),
     ...(page > 0 && {from: page * PAGE_SIZE}),
     size: PAGE_SIZE,
     track_total_hits: true,
     ...(sort && {sort: [{[sort.field.name]: sort.order}]}),
-    ...(words && {highlight: {encoder: 'html', fragment_size: 200, number_of_fragments: 2, fields: Object.fromEntries(highlighted)}}),
+    ...(words && {highlight: highlight(fields)}),
     aggs: {...(chart && {_histogram: chart}), ...Object.fromEntries(facets.map(field => [facetName(field), {terms: {field: field.name, size: 8}}]))},
   });
 }
+
+/** The wait is shorter than the 30 seconds after which some proxies end a silent request. */
+export const tailRequest = ({index, words, filters, fields}) => post(indexPath(index, '/_tail?wait=25s'), {
+  query: query(words, filters, fields), size: LIVE_HITS, ...(words && {highlight: highlight(fields)}),
+});
 
 /** The name of an aggregation must not contain these characters. */
 export const facetName = field => field.name.replace(/[[\]>]/g, '_');

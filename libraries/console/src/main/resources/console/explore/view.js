@@ -6,7 +6,8 @@ import {counted} from '../parts/format.js';
 import {Requests} from '../parts/requests.js';
 import {Facets, Filters, Histogram} from './filters.js';
 import {Hits} from './hits.js';
-import {dimensionRequest, facetsOf, filtersOf, histogram, isDimension, isRollup, query, searchRequest, statsOf, statsRequest, surveyRequest} from './search.js';
+import {useTail} from './live.js';
+import {dimensionRequest, facetsOf, filtersOf, histogram, isDimension, isRollup, query, searchRequest, statsOf, statsRequest, surveyRequest, tailRequest} from './search.js';
 
 const TYPING_MILLIS = 200;
 
@@ -47,6 +48,15 @@ function Results({index, fields, facets, parameters}) {
   const numbers = useLoad(async signal => ofStats && {statsKey, stats: statsOf((await send(ofStats, signal)).aggregations)}, [statsKey]);
   const isReady = !ofStats || numbers.value?.statsKey === statsKey;
 
+  const canFollow = !hasGroups && may('POST /{index}/_tail');
+  const isLive = canFollow && parameters.has('live');
+  // A late log is new although its time is old, so the time range does not apply.
+  const timeField = [chartField, ...chartable].find(field => field?.kind === 'date');
+  const timeRange = filters.filter(filter => filter.field === timeField && filter.operator !== 'has');
+  const ofTail = isLive && tailRequest({index, words: parameters.get('q'), filters: filters.filter(filter => !timeRange.includes(filter)), fields});
+  const tail = useTail(ofTail);
+  const toggleLive = () => update(next => (isLive ? next.delete('live') : next.set('live', 'true')));
+
   const [, sortName, order] = parameters.get('sort')?.match(/(.*):(asc|desc)$/) ?? [];
   const sortField = fields.find(field => field.name === sortName);
   const sort = sortField && {field: sortField, order};
@@ -54,28 +64,34 @@ function Results({index, fields, facets, parameters}) {
   const chart = isReady && chartField && histogram(chartField, ofStats && numbers.value.stats, filters);
   const request = isReady && searchRequest({index, words: parameters.get('q'), filters, fields, facets, chart, sort, page});
   // The response keeps its chart, because it stays on the page until the next one arrives.
-  const {value: found, error, isLoading} = useLoad(async signal => request && {chart, chartField, response: await send(request, signal)}, [stringify(request)]);
+  const {value: found, error, isLoading} = useLoad(async signal => request && {chart, chartField, response: await send(request, signal)}, [stringify(request), isLive]);
   const response = found?.response;
   const failure = response?._shards.failures?.[0];
   // A monitor has its own window of time. It counts hits, which are no documents in a rollup index.
   const monitored = !hasGroups && chartField?.kind === 'date' && may(`POST /${MONITORS}`)
     && {index, time: chartField.name, query: query(parameters.get('q'), filters.filter(filter => filter.field !== chartField), fields)};
   return html`
-    <${Filters} filters=${filters} fields=${fields} update=${update} />
-    <${Failure} error=${error ?? numbers.error ?? (failure && new Error(`${counted(response._shards.failed, 'shard')} failed: ${failure.reason.reason}`))} />
+    <div class="row spread">
+      <${Filters} filters=${filters} fields=${fields} update=${update} />
+      <div class="row">
+        ${isLive && timeRange.length > 0 && html`<span class="muted">The time range does not apply to new hits.</span>`}
+        ${canFollow && html`<button class=${isLive && 'primary'} aria-pressed=${isLive} onClick=${toggleLive}>Live</button>`}
+      </div>
+    </div>
+    <${Failure} error=${error ?? numbers.error ?? tail?.error ?? (failure && new Error(`${counted(response._shards.failed, 'shard')} failed: ${failure.reason.reason}`))} />
     ${response && html`
       <div class="results" aria-busy=${Boolean(isLoading)}>
         <${Facets} facets=${facets} aggregations=${response.aggregations} update=${update} />
         <div class="stack">
-          ${found.chart && html`<${Histogram} ...${found} choices=${chartable} subject=${hasGroups ? 'Documents' : 'Hits'} update=${update} />`}
-          <${Hits} response=${response} fields=${fields} columns=${parameters.getAll('column')} sort=${sort} page=${page} update=${update}>
+          ${found.chart && !isLive && html`<${Histogram} ...${found} choices=${chartable} subject=${hasGroups ? 'Documents' : 'Hits'} update=${update} />`}
+          <${Hits} response=${response} tail=${tail} fields=${fields} columns=${parameters.getAll('column')} sort=${sort} page=${page} update=${update}>
             ${monitored && html`<${CreateMonitor} search=${monitored} />`}
-            ${request && html`<${Copy} text=${() => asCurl(request)}>Copy as curl<//>`}
+            ${request && html`<${Copy} text=${() => asCurl(ofTail || request)}>Copy as curl<//>`}
             <${Copy} text=${() => new URL(link('explore', [['index', index], ...[...parameters].filter(([key]) => key !== 'index')]), location.href).href}>Copy link<//>
           <//>
         </div>
       </div>`}
-    <${Requests} requests=${[request]} />`;
+    <${Requests} requests=${[request, ofTail]} />`;
 }
 
 function IndexSearch({index, parameters}) {

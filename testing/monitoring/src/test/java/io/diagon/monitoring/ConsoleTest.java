@@ -120,6 +120,29 @@ class ConsoleTest {
     }
 
     @Test
+    void liveShowsNewHitsOnTopAlsoOutsideTheTimeRange() {
+        rest.put("/logs", """
+            {"mappings": {"properties": {"text": {"type": "text"}, "at": {"type": "date"}}}}""");
+        String log = "{\"text\": \"%s\", \"at\": \"%s\"}";
+        rest.post("/logs/_doc?refresh", log.formatted("failed before", "2020-06-01"));
+        try (Browser browser = new Browser(rest.base())) {
+            browser.open("/_console/#/explore?index=logs&q=failed&gte=at:2020-01-01");
+            browser.await(".hits h2", "1 hit");
+            browser.click("button", "Live");
+            browser.await(".hits .empty", "Waiting for new hits");
+            rest.post("/logs/_doc?refresh", log.formatted("failed <img src=x>", "2020-06-02"));
+            rest.post("/logs/_doc?refresh", log.formatted("passed", "2020-06-03"));
+            rest.post("/logs/_doc?refresh", log.formatted("failed late", "2019-01-01"));
+            browser.await(".hits td.text", List.of("failed late", "failed <img src=x>")::equals);
+
+            browser.click("button", "Live");
+            browser.await(".hits h2", "2 hits");
+        } finally {
+            rest.ok("DELETE", "/logs", "");
+        }
+    }
+
+    @Test
     void aRollupShowsItsGroupsAndItsHistogram() {
         String job = "/_plugins/_rollup/jobs/monthly";
         rest.put(job, """
