@@ -1,33 +1,37 @@
 import {api, get, indexPath, may, post, send, stringify} from '../parts/api.js';
-import {Badge, Failure, Table, html, link, useLoad, useResponse} from '../parts/dom.js';
+import {Badge, Failure, Table, html, link, useLoad, useResponse, useState} from '../parts/dom.js';
 import {fieldsOf, fieldsRequest, valuesAt} from '../parts/fields.js';
 import {bytes, dateTime, number} from '../parts/format.js';
 import {Requests} from '../parts/requests.js';
 import {IndexActions} from './actions.js';
+import {RebuildDialog, RebuildStatus, isRunning, useRebuild} from './rebuild.js';
 
 /** The cluster sets these itself. */
 const GENERATED = /^index\.(uuid|creation_date|provided_name|version\.)/;
 
 const matches = (pattern, name) => new RegExp(`^${pattern.replace(/[^\w*]/g, '\\$&').replaceAll('*', '.*')}$`).test(name);
 
-/** The rows of the tree, in the form of fieldsOf. */
+/** The rows of the tree, in the form of fieldsOf. The definition of an object lacks its fields. */
 function fieldsOfMapping(properties = {}, prefix = '', source) {
   return Object.entries(properties).flatMap(([key, {type = 'object', properties: children, fields, ...options}]) => {
     const name = prefix + key;
-    return [{name, type, options, source: source ?? name}, ...fieldsOfMapping(children, name + '.'), ...fieldsOfMapping(fields, name + '.', name)];
+    const field = {name, type, options, source: source ?? name, definition: {type, ...options, fields}};
+    return [field, ...fieldsOfMapping(children, name + '.'), ...fieldsOfMapping(fields, name + '.', name)];
   });
 }
 
-function Mapping({fields, hits}) {
+/** With onSelect, the name of each field is a button. */
+function Mapping({fields, hits, onSelect}) {
   const example = field => hits.flatMap(hit => valuesAt(hit._source, field.source)).slice(0, 1).map(value => (typeof value === 'string' ? value : stringify(value)));
   return fields.length === 0 ? html`<p class="empty">The index has no fields yet.</p>` : html`
     <${Table} label="Mapping">
       <tr><th>Field</th><th>Type</th><th>Example</th></tr>
       ${fields.map(field => {
         const path = field.name.split('.');
+        const label = onSelect ? html`<button class="plain" title="Change ${field.name} with a rebuild" onClick=${() => onSelect(field)}>${path.at(-1)}</button>` : path.at(-1);
         return html`
           <tr>
-            <td class="field" title=${field.name} style=${{paddingLeft: `${(path.length - 1) * 18 + 8}px`}}>${path.length > 1 && html`<span class="muted">└ </span>`}${path.at(-1)}</td>
+            <td class="field" title=${field.name} style=${{paddingLeft: `${(path.length - 1) * 18 + 8}px`}}>${path.length > 1 && html`<span class="muted">└ </span>`}${label}</td>
             <td><${Badge}>${field.type}<//> <span class="muted">${Object.entries(field.options ?? {}).map(([key, value]) => `${key}: ${stringify(value)}`).join(', ')}</span></td>
             <td class="example">${!['object', 'nested'].includes(field.type) && example(field)}</td>
           </tr>`;
@@ -67,6 +71,9 @@ export function IndexDetail({index, version, onChange}) {
   const hitsRequest = !isClosed && may('GET /_search') && post(indexPath(name, '/_search'), {size: 20});
   const definition = useResponse(definitionRequest, version), caps = useResponse(capsRequest), sample = useResponse(hitsRequest, version);
   const templates = useLoad(signal => templatesOf(index, signal), []), snapshots = useLoad(signal => snapshotsOf(index, signal), []);
+  const rebuildRequest = !isClosed && may('GET /{index}/_rebuild') && get(indexPath(name, '/_rebuild'));
+  const rebuild = useRebuild(rebuildRequest, onChange);
+  const [draft, setDraft] = useState(); // the first body in the dialog of a rebuild
 
   const {mappings, settings, aliases = {}} = definition.value?.[name] ?? {};
   const fields = mappings ? fieldsOfMapping(mappings.properties) : caps.value && fieldsOf(caps.value);
@@ -74,6 +81,10 @@ export function IndexDetail({index, version, onChange}) {
   const created = settings && Number(settings['index.creation_date']);
   const facts = [['Documents', index.documents, number], ['Size with replicas', index.size, bytes], ['Shards', index.shards, number],
     ['Replicas', index.replicas, number], ['Created', created, millis => dateTime(millis).slice(0, 10)]].filter(([, value]) => value !== undefined);
+  const canRebuild = rebuildRequest && mappings && !isRunning(rebuild.status);
+  const editIndex = () => setDraft({mappings: {properties: {}}, settings: {'index.number_of_shards': Number(settings['index.number_of_shards'])}});
+  // A multi-field is a part of the definition of its source.
+  const editField = ({source}) => setDraft({mappings: {properties: {[source]: fields.find(field => field.name === source).definition}}});
   return html`
     <header class="row spread">
       <div>
@@ -87,8 +98,13 @@ export function IndexDetail({index, version, onChange}) {
     </header>
     <${Failure} error=${definition.error ?? caps.error ?? sample.error} />
     ${facts.length > 0 && html`<dl class="facts">${facts.map(([label, value, format]) => html`<div class="card"><dt>${label}</dt><dd>${format(value)}</dd></div>`)}</dl>`}
+    ${rebuildRequest && html`<${RebuildStatus} name=${name} ...${rebuild} />`}
+    ${draft && html`<${RebuildDialog} name=${name} draft=${draft} onChange=${rebuild.reload} onClose=${() => setDraft()} />`}
     <div class="detail">
-      <section class="card"><h2>Mapping</h2>${fields && html`<${Mapping} fields=${fields} hits=${sample.value?.hits.hits ?? []} />`}</section>
+      <section class="card">
+        <header class="row spread"><h2>Mapping</h2>${canRebuild && html`<button onClick=${editIndex}>Rebuild</button>`}</header>
+        ${fields && html`<${Mapping} fields=${fields} hits=${sample.value?.hits.hits ?? []} onSelect=${canRebuild && editField} />`}
+      </section>
       <div class="stack">
         <${List} title="Settings" none="All settings have their defaults." rows=${changed?.map(([key, value]) => [key.replace(/^index\./, ''), String(value)])} />
         <${List} title="Aliases" none="No alias points here." rows=${index.aliases.map(alias => [alias, Object.keys(aliases[alias] ?? {}).join(', ')])} />
@@ -96,5 +112,5 @@ export function IndexDetail({index, version, onChange}) {
         <${List} title="Newest snapshots" none="No snapshot has this index." rows=${snapshots.value} error=${snapshots.error} />
       </div>
     </div>
-    <${Requests} requests=${[definitionRequest, capsRequest, hitsRequest]} />`;
+    <${Requests} requests=${[definitionRequest, capsRequest, hitsRequest, rebuildRequest]} />`;
 }

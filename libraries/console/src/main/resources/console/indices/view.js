@@ -62,7 +62,7 @@ export default function IndicesView({parameters}) {
   if (!names.value) return html`<${Failure} error=${names.error} />`;
 
   const indices = indicesOf(names.value, stats.value);
-  const reload = () => setVersion(version + 1);
+  const reload = () => setVersion(before => before + 1);
   const index = indices.find(each => each.name === parameters.get('index'));
   if (index) return html`<${IndexDetail} key=${index.name} index=${index} version=${names.value} onChange=${reload} />`;
 

@@ -4,19 +4,15 @@ import {Dialog, Failure, html, useState} from './dom.js';
 import {Request} from './requests.js';
 
 /** request, isValid and children may be functions of the values in the form, by their names. request may return a list, which is sent in its order. */
-export function Action({name, title, tone = '', request, isValid = () => true, onChange, children}) {
-  const [inputs, setInputs] = useState(); // undefined: the dialog is closed
+export function ActionDialog({name, title, tone = '', request, isValid = () => true, onChange, onClose, children}) {
+  const [inputs, setInputs] = useState({});
   const [status, setStatus] = useState({});
-  function open() {
-    setInputs({});
-    setStatus({});
-  }
   function submit(event) {
     event.preventDefault();
     setStatus({isSending: true});
     const requests = [request(inputs)].flat();
     requests.reduce((before, next) => before.then(() => send(next)), Promise.resolve()).then(() => {
-      setInputs();
+      onClose();
       onChange();
     }, error => {
       setStatus({error});
@@ -24,16 +20,22 @@ export function Action({name, title, tone = '', request, isValid = () => true, o
     });
   }
   return html`
-    <button class=${tone} onClick=${open}>${name}</button>
-    ${inputs && html`
-      <${Dialog} title=${title} onClose=${() => setInputs()}>
-        <form onSubmit=${submit} onInput=${event => setInputs(Object.fromEntries(new FormData(event.currentTarget)))}>
-          ${typeof children === 'function' ? children(inputs) : children}
-          ${[request(inputs)].flat().map(each => html`<${Request} request=${each} />`)}
-          <footer>
-            <${Failure} error=${status.error} />
-            <button class="primary ${tone}" disabled=${status.isSending || !isValid(inputs)}>${name}</button>
-          </footer>
-        </form>
-      <//>`}`;
+    <${Dialog} title=${title} onClose=${onClose}>
+      <form onSubmit=${submit} onInput=${event => setInputs(Object.fromEntries(new FormData(event.currentTarget)))}>
+        ${typeof children === 'function' ? children(inputs) : children}
+        ${[request(inputs)].flat().map(each => html`<${Request} request=${each} />`)}
+        <footer>
+          <${Failure} error=${status.error} />
+          <button class="primary ${tone}" disabled=${status.isSending || !isValid(inputs)}>${name}</button>
+        </footer>
+      </form>
+    <//>`;
+}
+
+/** Takes the properties of ActionDialog. */
+export function Action(properties) {
+  const [isOpen, setOpen] = useState(false);
+  return html`
+    <button class=${properties.tone} onClick=${() => setOpen(true)}>${properties.name}</button>
+    ${isOpen && html`<${ActionDialog} ...${properties} onClose=${() => setOpen(false)} />`}`;
 }

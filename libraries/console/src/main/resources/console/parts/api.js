@@ -68,12 +68,12 @@ function revive(key, value, context) {
   return typeof value === 'number' && Math.abs(value) > Number.MAX_SAFE_INTEGER && /^-?\d+$/.test(context?.source) ? BigInt(context.source) : value;
 }
 
-const parse = text => JSON.parse(text, /\d{16}|constructor|\\u00/.test(text) ? revive : undefined);
+export const parse = text => JSON.parse(text, /\d{16}|constructor|\\u00/.test(text) ? revive : undefined);
 
 export const stringify = value => JSON.stringify(value, (_, each) => (typeof each === 'bigint' ? JSON.rawJSON(String(each)) : each));
 
 /** Indented JSON that keeps short values on one line. */
-function pretty(value, indent = '') {
+export function pretty(value, indent = '') {
   if (value === null || typeof value !== 'object') return stringify(value);
   const inner = indent + '  ';
   const [open, close] = Array.isArray(value) ? '[]' : '{}';

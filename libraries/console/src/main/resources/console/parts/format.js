@@ -19,6 +19,13 @@ export const compact = value => scaled(value, 1000, ['', 'K', 'M', 'G']).replace
 export const bytes = value => scaled(value, 1024, ['B', 'KB', 'MB', 'GB', 'TB', 'PB']);
 export const duration = nanos => scaled(nanos, 1000, ['ns', 'µs', 'ms', 's']);
 
+/** An estimate, in whole seconds or minutes, or in hours. */
+export function timeSpan(millis) {
+  const seconds = Math.max(1, Math.round(millis / 1000));
+  if (seconds < 90) return counted(seconds, 'second');
+  return seconds < 90 * 60 ? counted(Math.round(seconds / 60), 'minute') : counted(Math.round(seconds / 360) / 10, 'hour');
+}
+
 /** The local time as 2026-01-31 23:59:59. */
 export function dateTime(time) {
   const date = new Date(time);

@@ -316,6 +316,42 @@ class ConsoleTest {
     }
 
     @Test
+    void aRebuildIsTriedStartedAndSwitched() {
+        rest.put("/prices", """
+            {"settings": {"number_of_replicas": 0}, "mappings": {"properties": {"price": {"type": "keyword"}}}}""");
+        rest.put("/prices/_doc/good", "{\"price\": \"10\"}");
+        rest.put("/prices/_doc/bad?refresh", "{\"price\": \"free\"}");
+        try (Browser browser = new Browser(rest.base())) {
+            browser.open("/_console/#/indices?index=prices");
+            browser.click(".field button", "price");
+            browser.await("dialog[open] pre", "{\"price\": {\"type\": \"keyword\"}}");
+            browser.click("dialog textarea", "");
+            browser.control("a");
+            browser.type("""
+                {"mappings": {"properties": {"price": {"type": "double"}}}, "switch": "manual"}""");
+            browser.await("dialog pre", "manual");
+            browser.click("dialog button", "Dry run");
+            browser.await(".dry-run td", "free");
+
+            browser.click("dialog .primary:enabled", "Start");
+            browser.await(".rebuild .badge", "blocked");
+            browser.await(".rebuild td", "free");
+            rest.ok("DELETE", "/prices/_doc/bad", "");
+            browser.click(".rebuild button", "Switch");
+            browser.click("dialog[open] .primary", "Switch");
+            browser.await(".rebuild .badge", "done");
+            browser.await(".detail .badge", "double");
+            // A late result would create the index of tasks again, and other cases count the indices.
+            Poll.until("the start and the switch have stored their results", () -> {
+                rest.post("/.tasks/_refresh", "");
+                return rest.get("/.tasks/_count").path("count").asInt() == 2;
+            });
+        } finally {
+            rest.ok("DELETE", "/prices,.tasks?ignore_unavailable", "");
+        }
+    }
+
+    @Test
     @Tag("full")
     void anIndexIsCreatedClosedAndDeletedByKeyboard() {
         try (Browser browser = new Browser(rest.base())) {
