@@ -46,8 +46,9 @@ public final class CommandQueue implements AutoCloseable {
     private final ReplicatedLog raft;
     private final Timer succeeded;
     private final Timer failed;
-    private final ExecutorService executor = Executors.newSingleThreadExecutor(
-            Thread.ofPlatform().name("cluster-commands").daemon().factory());
+    /** The JDK holds a single-thread executor until its shutdown, and with it each master that a simulation kills. */
+    private final ExecutorService executor = Executors.newFixedThreadPool(
+            1, Thread.ofPlatform().name("cluster-commands").daemon().factory());
     /** By user, in the order of their turns. Guarded by this. */
     private final Map<String, Queue<Submitted>> waiting = new LinkedHashMap<>();
 
