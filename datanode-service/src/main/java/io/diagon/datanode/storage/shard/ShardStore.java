@@ -104,6 +104,8 @@ public final class ShardStore {
         }
         try (Stream<Path> children = Files.list(directory)) {
             return children.filter(Files::isDirectory).toList();
+        } catch (NoSuchFileException deletedMeanwhile) {
+            return List.of();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
