@@ -205,13 +205,9 @@ class TransformsTest extends SharedClusterTest {
               "groups": [{"terms": {"source_field": "host"}}], "aggregations": {"n": {"sum": {"field": "ms"}},
                 "mean": {"scripted_metric": {"init_script": "state.n = 0", "map_script": "state.n++",
                   "combine_script": "return 1 / state.n", "reduce_script": "return states[0]"}}}}}""".formatted(ONCE);
-        String rollup = """
-            {"rollup": {%s, "source_index": "logs-*", "target_index": "daily", %s}}""".formatted(ONCE, SUMMARIES);
 
         assertBadRequest("PUT", TRANSFORM, transform.replace("\"ms\"", "\"tag\""), "[tag]");
         assertBadRequest("PUT", TRANSFORM, transform.replace("\"host\"", "\"line\""), "[line]");
-        assertBadRequest("PUT", ROLLUP, rollup.replace("\"at\"", "\"tag\""), "[tag]");
-        assertBadRequest("PUT", ROLLUP, rollup.replace("\"ms\"", "\"tag\""), "[tag]");
         rest.post("/logs-1/_close", "");
         rest.put(TRANSFORM, transform);
     }

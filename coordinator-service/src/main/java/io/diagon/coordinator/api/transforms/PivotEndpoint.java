@@ -158,7 +158,8 @@ final class PivotEndpoint implements RestEndpoint, ResourceType.Owner {
             throw SearchException.invalid("the indices, the query, the groups and the metrics of a job cannot change");
         }
         GroupSearch search = check(job, old == null && job.isEnabled(), request);
-        if (old == null) { // an update cannot change the fields, and may disable a broken job
+        // An update cannot change the fields, and may disable a broken job. OpenSearch accepts any new rollup.
+        if (old == null && job.pivot() instanceof Transform) {
             FieldCheck.run(search);
         }
         long now = services.clock().millis();
