@@ -12,6 +12,7 @@ import io.diagon.datanode.storage.shard.ShardRegistry;
 import io.diagon.index.DocumentRouter;
 import io.diagon.membership.LeaderClient;
 import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.lifecycle.Split;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -55,7 +56,14 @@ public final class Splits {
             for (int number = 0; number < source.getNumberOfShards(); number++) {
                 IndexShard shard = context.shards().find(new ShardKey(source.getUuid(), number));
                 PrimaryGroup group = shard == null ? null : context.groups().find(shard);
-                if (shard != null && group != null && started.add(new ShardKey(target.getUuid(), number))) {
+                // The old primary of a move keeps its group for a moment.
+                String primary = state.primary(source.getUuid(), number)
+                        .map(ShardRouting::getAllocationId)
+                        .orElse("");
+                if (shard != null
+                        && group != null
+                        && shard.assignment().allocationId().equals(primary)
+                        && started.add(new ShardKey(target.getUuid(), number))) {
                     Thread.ofVirtual()
                             .name("diagon-split")
                             .start(new ShardSplit(
