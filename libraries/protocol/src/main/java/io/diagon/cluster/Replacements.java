@@ -8,6 +8,7 @@ import io.diagon.protocol.lifecycle.Rebuild;
 import io.diagon.protocol.lifecycle.RebuildReport;
 import io.diagon.protocol.lifecycle.Replacement;
 import io.diagon.protocol.lifecycle.Split;
+import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.settings.IndexSettings;
 import java.util.List;
 import java.util.Optional;
@@ -51,6 +52,11 @@ public final class Replacements {
         Split split = source.getSplit();
         boolean isRunning = split.getPhase() == Split.Phase.FILLING || split.getPhase() == Split.Phase.HANDOFF;
         return split.hasRebuild() && isRunning ? Optional.of(split.getRebuild()) : Optional.empty();
+    }
+
+    /** Only such an index can be rebuilt. */
+    public static boolean storesWholeSource(IndexMapping mapping) {
+        return (!mapping.hasSourceEnabled() || mapping.getSourceEnabled()) && !mapping.hasSourceFilter();
     }
 
     /** Whether a document is in the shard with the same number in both indices. */

@@ -16,7 +16,6 @@ import static io.diagon.settings.IndexSettings.SORT_MODE;
 import static io.diagon.settings.IndexSettings.SORT_ORDER;
 import static io.diagon.settings.IndexSettings.WAIT_FOR_ACTIVE_SHARDS;
 
-import io.diagon.cluster.FeatureLevels;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -26,7 +25,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.stream.Stream;
 
 /** Checks the settings of a new index, and changes of them. */
 public final class IndexSettingRules {
@@ -64,14 +62,6 @@ public final class IndexSettingRules {
             throw invalid("routing partition size [" + partitions
                     + "] should be less than the number of routing shards [" + routingShards + "]");
         }
-    }
-
-    /** @throws SearchException UNSUPPORTED_OPERATION if nodes of an unfinished upgrade would ignore a setting */
-    public static void checkLevel(Map<String, String> settings, int featureLevel) {
-        Stream.of(IndexSettings.HISTORY_RETENTION, IndexSettings.HISTORY_MAX_SIZE, IndexSettings.AUTO_SHARD_MAX_SIZE)
-                .map(Setting::name)
-                .filter(settings::containsKey)
-                .forEach(name -> FeatureLevels.requireReached(featureLevel, FeatureLevels.VERSION_1_1, name));
     }
 
     /** @throws SearchException SETTINGS if a setting does not exist, ILLEGAL_ARGUMENT if a value is invalid */
@@ -180,7 +170,8 @@ public final class IndexSettingRules {
         }
     }
 
-    private static Setting<?> known(String name) {
+    /** @throws SearchException SETTINGS if the setting does not exist */
+    public static Setting<?> known(String name) {
         if (PRIVATE.contains(name)) {
             throw invalid("private index setting [" + name + "] can not be set explicitly");
         }

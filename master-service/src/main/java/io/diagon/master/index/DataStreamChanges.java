@@ -16,6 +16,7 @@ import io.diagon.protocol.cluster.IndexTemplate;
 import io.diagon.protocol.lifecycle.BackingIndex;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
+import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.settings.IndexSettings;
 import java.util.List;
 
@@ -61,6 +62,14 @@ final class DataStreamChanges {
                 state, index, name, backing.getGeneration(), index.getMapping().getTimestampField());
     }
 
+    static void requireDate(IndexMapping mapping, String timestampField) {
+        FieldMapping timestamp = FieldTypes.find(mapping.getPropertiesList(), timestampField);
+        if (timestamp == null
+                || (timestamp.getType() != FieldType.DATE && timestamp.getType() != FieldType.DATE_NANOS)) {
+            throw invalid("the timestamp field must be of type [date] or [date_nanos] [" + timestampField + "]");
+        }
+    }
+
     private static void setBacking(
             ClusterState state, IndexMetadata.Builder index, String name, long generation, String timestampField) {
         if (name.startsWith(".ds-")) {
@@ -72,11 +81,7 @@ final class DataStreamChanges {
         if (index.getAliasesCount() > 0) {
             checkLevelOfAliases(state);
         }
-        FieldMapping timestamp = FieldTypes.find(index.getMapping().getPropertiesList(), timestampField);
-        if (timestamp == null
-                || (timestamp.getType() != FieldType.DATE && timestamp.getType() != FieldType.DATE_NANOS)) {
-            throw invalid("the timestamp field must be of type [date] or [date_nanos] [" + timestampField + "]");
-        }
+        requireDate(index.getMapping(), timestampField);
         index.getBackingBuilder().setDataStream(name).setGeneration(generation).setTimestampField(timestampField);
     }
 

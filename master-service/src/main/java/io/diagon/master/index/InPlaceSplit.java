@@ -6,6 +6,7 @@ import io.diagon.cluster.FeatureLevels;
 import io.diagon.cluster.Replacements;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.Snapshots;
+import io.diagon.cluster.Uploads;
 import io.diagon.index.DocumentRouter;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -51,6 +52,7 @@ public final class InPlaceSplit {
         checkNotRunning(source);
         IndexDeletion.checkRemovable(state, List.of(source), verb);
         if (state.shards(source.getUuid()).stream()
+                .filter(copy -> rebuild == null || copy.getRelocatingNodeId().isEmpty()) // a rebuild outlives a move
                 .anyMatch(copy -> copy.getPrimary() && copy.getState() != ShardRouting.State.STARTED)) {
             throw Resize.illegalState(
                     "all primaries of index " + source.getName() + " must be started to " + verb + " it");
@@ -133,8 +135,9 @@ public final class InPlaceSplit {
             if (partner.isEmpty()
                     || (isRetired
                             && Snapshots.replacedBy(state, partner.get()).isEmpty()
-                            && (!index.getSplit().hasRebuild() || hasAsManyCopies(state, index, partner.get()))
-                            && nowMillis - index.getSplit().getPhaseMillis() > RETIREMENT.toMillis())) {
+                            && (index.getSplit().hasRebuild()
+                                    ? Rebuilds.isUnneeded(state, index, partner.get(), nowMillis)
+                                    : nowMillis - index.getSplit().getPhaseMillis() > RETIREMENT.toMillis()))) {
                 records.add(Decision.remove(index));
             } else if (!isRetired && partner.get().getSplit().hasRebuild()) {
                 records.addAll(
@@ -199,7 +202,8 @@ public final class InPlaceSplit {
                 ? _ -> Math.max(1, Ints.max(had))
                 : shard -> had[sourceShard(source, target, shard)];
         return IntStream.range(0, has.length)
-                .allMatch(shard -> has[shard] >= Math.min(target.getNumberOfReplicas() + 1, before.applyAsInt(shard)));
+                .allMatch(
+                        shard -> has[shard] >= Math.min(Uploads.replicas(target, shard) + 1, before.applyAsInt(shard)));
     }
 
     private static int sourceShard(IndexMetadata source, IndexMetadata target, int targetShard) {
@@ -259,6 +263,7 @@ public final class InPlaceSplit {
             next.setMapping(target.getMapping())
                     .setMappingVersion(target.getMappingVersion())
                     .setAnalysis(target.getAnalysis())
+                    .setAliasesVersion(source.getAliasesVersion() + 1) // the uploads of the target lack the aliases
                     .setSettingsVersion(Math.max(source.getSettingsVersion(), target.getSettingsVersion()));
             retired.setRebuild(Rebuild.getDefaultInstance());
         } else {

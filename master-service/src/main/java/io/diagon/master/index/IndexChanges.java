@@ -189,13 +189,13 @@ public final class IndexChanges {
         }
     }
 
-    /** Rejects an index in a running split. The write index of a data stream and an index in a snapshot stay open. */
+    /** The write index of a data stream, and an index in a split, a rebuild or a snapshot, stay open. */
     public static Decision changeState(ClusterState state, ChangeIndexStateCommand command) {
         List<IndexMetadata> indices = command.getIndexUuidsList().stream()
                 .map(uuid -> find(state, uuid))
                 .toList();
-        indices.forEach(InPlaceSplit::checkNotRunning);
         if (command.getState() == IndexMetadata.State.CLOSED) {
+            indices.forEach(InPlaceSplit::checkNotRunning);
             indices.forEach(index -> DataStreamChanges.checkNotWriteIndex(state, index));
             IndexCreation.checkNotInSnapshot(state, indices, "close");
         }

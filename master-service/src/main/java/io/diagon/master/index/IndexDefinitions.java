@@ -1,6 +1,7 @@
 package io.diagon.master.index;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.FeatureLevels;
 import io.diagon.cluster.IndexTemplates;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -11,6 +12,7 @@ import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.record.ClusterRecord;
 import io.diagon.protocol.shard.CheckDefinitionRequest;
 import io.diagon.settings.IndexSettings;
+import io.diagon.settings.Setting;
 import io.diagon.settings.SimilaritySettings;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +33,18 @@ public final class IndexDefinitions {
      * @param plain whether it can be stored without a check by a data node. False if it adds something that only the
      *     engine can validate, such as an analyzer name or a date format.
      */
-    public record Changed(CheckDefinitionRequest definition, boolean plain) {}
+    public record Changed(CheckDefinitionRequest definition, boolean plain) {
+        /** @throws SearchException UNSUPPORTED_OPERATION if nodes of an unfinished upgrade would ignore a setting */
+        public void checkLevel(int featureLevel) {
+            Stream.of(
+                            IndexSettings.HISTORY_RETENTION,
+                            IndexSettings.HISTORY_MAX_SIZE,
+                            IndexSettings.AUTO_SHARD_MAX_SIZE)
+                    .map(Setting::name)
+                    .filter(definition::containsSettings)
+                    .forEach(name -> FeatureLevels.requireReached(featureLevel, FeatureLevels.VERSION_1_1, name));
+        }
+    }
 
     /** The definitions of indices and templates that the decision adds or changes. */
     public static List<Changed> changed(ClusterState state, Decision decision) {

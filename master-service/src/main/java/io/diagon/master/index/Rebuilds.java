@@ -7,22 +7,28 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.Incarnations;
 import io.diagon.cluster.IndexTemplates;
 import io.diagon.cluster.Replacements;
+import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.Snapshots;
+import io.diagon.cluster.Uploads;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.index.FieldTypes;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.changes.ShardPosition;
 import io.diagon.protocol.cluster.IndexDefinition;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.PutMappingCommand;
 import io.diagon.protocol.cluster.RebuildCommand;
+import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.lifecycle.Rebuild;
 import io.diagon.protocol.lifecycle.RebuildOrBuilder;
 import io.diagon.protocol.lifecycle.RebuildReport;
 import io.diagon.protocol.lifecycle.Replacement;
 import io.diagon.protocol.lifecycle.Split;
+import io.diagon.protocol.mapping.FieldType;
 import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.protocol.record.ClusterRecord;
+import io.diagon.settings.IndexSettingRules;
 import io.diagon.settings.IndexSettings;
 import io.diagon.settings.Setting;
 import java.time.Duration;
@@ -31,6 +37,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /**
  * Decides the steps of a {@link Rebuild}. A coordinator fills the target, so a new primary of either index only ends
@@ -42,6 +50,9 @@ import java.util.Optional;
 public final class Rebuilds {
     /** Writes wait in each handoff, so one that fails again and again must leave them most of the time. */
     private static final Duration HANDOFF_PAUSE = Duration.ofSeconds(10);
+
+    /** A monitor that runs each minute can read the last documents of the old index. */
+    private static final Duration RETIREMENT = Duration.ofMinutes(2);
 
     /** The request of a dry run ends it much earlier, unless its coordinator dies. */
     private static final Duration DRY_RUN_TIME = Duration.ofMinutes(5);
@@ -65,6 +76,9 @@ public final class Rebuilds {
             throw new SearchException(ErrorCode.VERSION_CONFLICT, "the mapping has changed [" + source.getName() + "]");
         }
         requireRebuildable(source, command.getMapping());
+        command.getRebuild().getRemovedSettingsList().stream()
+                .filter(name -> !source.containsSettings(name))
+                .forEach(IndexSettingRules::known);
         Rebuild.Builder rebuild = command.getRebuild().toBuilder()
                 .setSourceEpoch(source.getEpoch())
                 .setStartMillis(nowMillis);
@@ -89,12 +103,15 @@ public final class Rebuilds {
 
     private static void requireRebuildable(IndexMetadata source, IndexMapping next) {
         IndexMapping mapping = source.getMapping();
-        if ((mapping.hasSourceEnabled() && !mapping.getSourceEnabled()) || mapping.hasSourceFilter()) {
+        if (!Replacements.storesWholeSource(mapping)) {
             throw invalid("a rebuild would lose the values that [_source] lacks, index [" + source.getName() + "]");
         }
         if (source.getState() == IndexMetadata.State.CLOSED || source.hasRecoverySource()) {
             throw Resize.illegalState(
                     "index " + source.getName() + " is closed, is a remote snapshot, or has not recovered yet");
+        }
+        if (source.hasBacking()) {
+            DataStreamChanges.requireDate(next, source.getBacking().getTimestampField());
         }
         if (source.hasBacking() && !next.getTimestampField().equals(mapping.getTimestampField())) {
             throw invalid("the index of a data stream keeps its timestamp field [" + source.getName() + "]");
@@ -189,8 +206,33 @@ public final class Rebuilds {
 
     private static boolean isReady(ClusterState state, IndexMetadata source, IndexMetadata target) {
         return InPlaceSplit.hasAsManyCopies(state, source, target)
+                && (IndexSettings.SEARCH_REPLICAS.in(target.getSettingsMap()) == 0
+                        || shardsWithSearchReplicas(state, source) == 0
+                        || shardsWithSearchReplicas(state, target) == target.getNumberOfShards())
                 && !IndexCreation.uuidsInSnapshots(state).contains(source.getUuid())
                 && problem(state, source, target).isEmpty();
+    }
+
+    private static long shardsWithSearchReplicas(ClusterState state, IndexMetadata index) {
+        return state.shards(index.getUuid()).stream()
+                .filter(copy -> copy.getSearchOnly() && ShardCopies.isActive(copy))
+                .mapToInt(ShardRouting::getShard)
+                .distinct()
+                .count();
+    }
+
+    /** Whether the old index may go. Its documents must be on as many nodes as before, and in the bucket. */
+    static boolean isUnneeded(ClusterState state, IndexMetadata retired, IndexMetadata next, long nowMillis) {
+        List<ShardPosition> starts =
+                next.getReplacementsList().getLast().getRebuilt().getTargetStartsList();
+        IntPredicate isUploaded = shard -> starts.get(shard).getNextSeqNo()
+                <= (Uploads.of(next, shard).getManifest().isEmpty()
+                        ? 0
+                        : Uploads.of(next, shard).getSummary().getCheckpoint() + 1);
+        return nowMillis - retired.getSplit().getPhaseMillis() > RETIREMENT.toMillis()
+                && InPlaceSplit.hasAsManyCopies(state, retired, next)
+                && (!Uploads.isEnabled(next)
+                        || IntStream.range(0, starts.size()).allMatch(isUploaded));
     }
 
     /** A newer primary may have operations that the counts lack. */
@@ -205,7 +247,22 @@ public final class Rebuilds {
             return InPlaceSplit.with(source, beginRun(source.getSplit().toBuilder(), nowMillis));
         }
         return InPlaceSplit.replace(
-                state, source, target, Replacement.newBuilder().setRebuilt(at), nowMillis);
+                state,
+                source,
+                target,
+                Replacement.newBuilder()
+                        .setRebuilt(at)
+                        .setChangesSources(changesSources(source.getSplit().getRebuild(), target.getMapping()))
+                        .setRequestHash(source.getSplit().getRebuild().getRequestHash()),
+                nowMillis);
+    }
+
+    /** A semantic field has its embeddings in the source. */
+    private static boolean changesSources(Rebuild rebuild, IndexMapping next) {
+        return !rebuild.getPipeline().isEmpty()
+                || !Replacements.storesWholeSource(next)
+                || (rebuild.getChangedFieldsCount() > 0
+                        && FieldTypes.occursIn(FieldType.SEMANTIC, next.getPropertiesList()));
     }
 
     /** Ends a rebuild that cannot succeed, and a handoff whose coordinator is silent. */

@@ -12,7 +12,6 @@ import io.diagon.master.state.Decision;
 import io.diagon.master.state.Decision.Decider;
 import io.diagon.memory.CurrentUser;
 import io.diagon.protocol.shard.CheckDefinitionRequest;
-import io.diagon.settings.IndexSettingRules;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -109,7 +108,7 @@ final class CheckedCommands {
                         Decision decision = decider.decide(before);
                         for (IndexDefinitions.Changed changed :
                                 decisions.run(user, () -> IndexDefinitions.changed(before, decision))) {
-                            IndexSettingRules.checkLevel(changed.definition().getSettingsMap(), before.featureLevel());
+                            changed.checkLevel(before.featureLevel());
                             definitions.add(changed.definition());
                             if (!earlier.contains(changed.definition())) {
                                 unchecked.add(changed);

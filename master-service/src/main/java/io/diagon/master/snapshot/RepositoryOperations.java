@@ -140,7 +140,8 @@ public final class RepositoryOperations {
             if (index == null) {
                 throw SearchException.noSuchIndex(entry.getName());
             }
-            if (index.getSplit().getPhase() != Split.Phase.FILLING
+            if ((index.getSplit().getPhase() != Split.Phase.FILLING
+                            && !index.getSplit().hasRebuild())
                     || state.featureLevel() < FeatureLevels.VERSION_1_1) {
                 InPlaceSplit.checkNotRunning(index); // otherwise the handoff waits for the snapshot
             }

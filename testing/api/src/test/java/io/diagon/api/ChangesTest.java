@@ -104,6 +104,30 @@ class ChangesTest extends SharedClusterTest {
     }
 
     @Test
+    void aReaderOfAnAliasFollowsItsSwap() {
+        create("old", "");
+        create("new", "");
+        rest.put("/old/_alias/orders", "");
+        FeedReader reader = reader("orders", "now");
+        write("old", 50);
+        write("new", 50);
+        reader.catchUp();
+        rest.post("/_aliases", """
+            {"actions": [{"remove": {"index": "old", "alias": "orders"}},
+              {"add": {"index": "new", "alias": "orders"}}]}""");
+        reader.assertEqualTo(rest, "orders");
+    }
+
+    @Test
+    void aNewReaderGetsNoDocumentWhoseDeletionIsNotRefreshed() {
+        create("orders", "\"refresh_interval\": -1,");
+        rest.put("/orders/_doc/gone", "{}");
+        rest.bulk("/orders/_bulk?refresh", "{\"index\": {\"_id\": \"kept\"}}\n{}\n".repeat(1100));
+        rest.ok("DELETE", "/orders/_doc/gone", "");
+        reader("orders", "all").assertEqualTo(rest, "orders");
+    }
+
+    @Test
     void aTimeSelectsTheLaterChanges() {
         rest.put("/orders/_doc/before", "{}");
         rest.post("/orders/_flush", "");

@@ -170,7 +170,8 @@ class RebuildTest extends SharedClusterTest {
         rest.ok("DELETE", "/shop/_doc/twin?routing=7", "");
         rest.put("/_ingest/pipeline/mark", "{\"processors\": [{\"set\": {\"field\": \"marked\", \"value\": 1}}]}");
         rest.post("/shop/_rebuild", """
-                {"settings": {"number_of_shards": 7, "refresh_interval": "50ms"}, "switch": "manual", "pipeline": "mark"}""");
+                {"settings": {"number_of_shards": 7, "refresh_interval": "50ms"}, "switch": "manual",
+                 "pipeline": "mark"}""");
         for (int routing = 0; routing < 8; routing++) {
             rest.put("/shop/_doc/moving?routing=" + routing, "{}");
             String last = Integer.toString(routing);
@@ -193,8 +194,10 @@ class RebuildTest extends SharedClusterTest {
     @Test
     void aDataStreamIsRebuiltIndexByIndex() {
         rest.put("/_index_template/logs", "{\"index_patterns\": [\"logs\"], \"data_stream\": {}}");
-        rest.post("/logs/_doc", "{\"@timestamp\": 1, \"code\": 200}");
+        rest.post("/logs/_doc?refresh", "{\"@timestamp\": 1, \"code\": 200}");
         rest.post("/logs/_rollover", "");
+        assertRefused(
+                "/logs/_rebuild", "{\"mappings\": {\"properties\": {\"@timestamp\": null}}}", "must be of type [date]");
         rest.post("/logs/_doc?refresh", "{\"@timestamp\": 2, \"code\": 500}");
         String tail = rest.post("/logs/_tail", "").path("cursor").asString();
         rest.post("/logs/_doc", "{\"@timestamp\": 3, \"code\": 503}");
@@ -203,8 +206,28 @@ class RebuildTest extends SharedClusterTest {
                 .containsExactly("done", "done");
         rest.post("/logs/_doc?refresh", "{\"@timestamp\": 4, \"code\": \"5xx\"}");
         assertThat(rest.get("/logs/_count?q=code:5*").path("count").asInt()).isEqualTo(3);
-        assertThat(rest.post("/logs/_tail?since=" + tail, "").findValuesAsString("code"))
-                .containsExactly("503", "5xx");
+        JsonNode ofOldIndex = rest.post("/logs/_tail?since=" + tail, "");
+        assertThat(ofOldIndex.findValuesAsString("code")).containsExactly("503");
+        assertThat(ofOldIndex.path("has_more").asBoolean()).isTrue();
+        assertThat(rest.post("/logs/_tail?since=" + ofOldIndex.path("cursor").asString(), "")
+                        .findValuesAsString("code"))
+                .containsExactly("5xx");
+    }
+
+    @Test
+    void aPipelineRunsOnceAndEndsTheCursors() {
+        rest.put("/shop/_doc/1", "{\"price\": 1, \"unused\": 1}");
+        rest.put("/_ingest/pipeline/cents", """
+            {"processors": [{"script": {"source": "ctx.price *= 100; ctx.remove('unused')"}}]}""");
+        rest.put("/shop/_settings", "{\"history.retention\": \"1h\"}");
+        String cursor = rest.get("/shop/_changes").path("cursor").asString();
+        for (int i = 0; i < 2; i++) {
+            rest.post(
+                    "/shop/_rebuild", "{\"pipeline\": \"cents\", \"mappings\": {\"properties\": {\"unused\": null}}}");
+            assertThat(rest.get("/shop/_source/1")).hasToString("{\"price\":100}");
+        }
+        assertThat(rest.send("GET", "/shop/_changes?since=" + cursor, "").text())
+                .contains("has changed its documents");
     }
 
     @Test
@@ -219,6 +242,7 @@ class RebuildTest extends SharedClusterTest {
                 "/shop/_rebuild",
                 "{\"mappings\": {\"properties\": {\"a\": {\"type\": \"text\", \"analyzer\": \"none\"}}}}",
                 "none");
+        assertRefused("/shop/_rebuild", "{\"settings\": {\"none\": null}}", "unknown setting");
         assertRefused("/shop/_search?rebuilt", "", "needs a running rebuild");
         assertThat(rest.get("/*/_rebuild").path("rebuilds")).isEmpty();
     }

@@ -6,9 +6,6 @@ import java.util.stream.Stream;
 
 /** Writes, updates and deletes a few hundred ids again and again. One thread at a time uses it. */
 public final class RandomWrites {
-    private static final String SOURCE = """
-        {"n": %d, "text": "running dogs w%d", "tag": "%d", "parts": [{"size": %d}, {"size": 7}]}""";
-
     private final Random random;
     private final int ids;
 
@@ -26,7 +23,9 @@ public final class RandomWrites {
         int id = random.nextInt(ids);
         String action = "{\"%s\": {\"_id\": \"" + id + "\"}}\n";
         String source =
-                SOURCE.formatted(random.nextInt(100), random.nextInt(20), random.nextInt(12), random.nextInt(9));
+                String.format("""
+            {"n": %d, "text": "running dogs w%d", "tag": "%d", "parts": [{"size": %d}, {"size": 7}]}\
+            """, random.nextInt(100), random.nextInt(20), random.nextInt(12), random.nextInt(9));
         return switch (random.nextInt(5)) {
             case 0 -> action.formatted("delete");
             case 1 ->

@@ -61,14 +61,18 @@ final class DocumentScan implements AutoCloseable {
 
     record Result(List<Finding> findings, ScanProgress progress) {}
 
-    /** @param mayBeMissing whether an index of the input may be missing or closed */
-    DocumentScan(Searches searches, DocumentInput input, Caller caller, boolean mayBeMissing) {
+    /**
+     * @param known the positions of the last scan
+     * @param mayBeMissing whether an index of the input may be missing or closed
+     */
+    DocumentScan(
+            Searches searches, DocumentInput input, Caller caller, List<IndexPosition> known, boolean mayBeMissing) {
         this.searches = searches;
         this.input = input;
         this.caller = caller;
         this.options = mayBeMissing ? LENIENT : NewDocuments.OPTIONS;
         this.documents =
-                searches.newDocuments(searches.prepare(caller, input.indices(), SearchSource.DEFAULTS, options));
+                searches.newDocuments(searches.prepare(caller, input.indices(), SearchSource.DEFAULTS, options), known);
     }
 
     /** Parses each query. Fails with status 400 and its place if one is malformed. */
@@ -108,7 +112,7 @@ final class DocumentScan implements AutoCloseable {
                 Maps.filterKeys(known.byName(), name -> state.indices().containsKey(name)));
         List<Finding> findings = new ArrayList<>();
         long bytes = 0;
-        boolean isBehind = false;
+        boolean isBehind = documents.hasRetired();
         for (IndexMetadata index : documents.indices()) {
             long end = bytes < MAX_BYTES ? Long.MAX_VALUE : 0;
             if (end > 0 && from.isBefore(documents.present(), index)) {

@@ -19,6 +19,7 @@ import io.diagon.memory.RequestMemory;
 import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.Resource;
 import io.diagon.protocol.jobs.Delivery;
+import io.diagon.protocol.jobs.IndexPosition;
 import io.diagon.protocol.jobs.JobState;
 import io.diagon.protocol.jobs.MonitorProgress;
 import io.diagon.protocol.jobs.ScanProgress;
@@ -185,7 +186,8 @@ final class MonitorJobs implements JobKind {
                 .flatMap(trigger -> trigger.actions().stream())
                 .anyMatch(action -> action.showsDocuments(cluster));
         caller.access().require(Action.SEARCH);
-        try (DocumentScan scan = new DocumentScan(searches, input, caller, false)) {
+        List<IndexPosition> known = before == null ? List.of() : before.getPositionsList();
+        try (DocumentScan scan = new DocumentScan(searches, input, caller, known, false)) {
             return scan.scan(
                     before == null ? scan.start(lookBack) : before, stored.editMillis(), readsSources, cluster);
         } catch (SearchPhaseException failed) {

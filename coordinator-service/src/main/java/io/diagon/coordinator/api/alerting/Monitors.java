@@ -317,7 +317,7 @@ final class Monitors {
         request.access().require(Action.SEARCH);
         Caller caller = Caller.ofTask(request.access().to(Action.SEARCH), request.memory());
         DocumentScan.check(searches, input, caller);
-        try (DocumentScan scan = new DocumentScan(searches, input, caller, true)) {
+        try (DocumentScan scan = new DocumentScan(searches, input, caller, List.of(), true)) {
             return Optional.of(scan.start(0));
         } catch (SearchPhaseException unavailable) {
             return Optional.empty();

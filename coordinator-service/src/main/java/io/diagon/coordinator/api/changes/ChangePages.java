@@ -90,6 +90,7 @@ final class ChangePages {
 
     /** Waits for changes until the end, as {@link System#nanoTime}. A page without changes has heard of all shards. */
     Page next(ChangeCursor start, int size, long endNanos) {
+        Polling.requireState(watcher, start.getState());
         long lastNanos = Math.max(endNanos, retryEndNanos);
         for (ChangeCursor cursor = start; ; ) {
             ClusterState state = watcher.current();
@@ -103,7 +104,7 @@ final class ChangePages {
             } else if (!remaining.isPositive()) {
                 return page;
             } else if (!page.hasMore) {
-                var _ = feed.await(state, page.positions, remaining);
+                var _ = feed.awaitForClient(state, page.positions, remaining);
             }
             cursor = page.cursor;
         }
@@ -141,7 +142,7 @@ final class ChangePages {
         return indices;
     }
 
-    /** An index that is closed, forbidden or outside the alias for a while keeps its position. */
+    /** An index that is closed or forbidden for a while keeps its position. One that has left an alias is deleted. */
     private Page read(ClusterState state, ChangeCursor cursor, int size) {
         Map<String, IndexCursor> known = new LinkedHashMap<>();
         cursor.getIndicesList().forEach(index -> known.put(index.getName(), index));
@@ -154,7 +155,10 @@ final class ChangePages {
         List<String> deleted = new ArrayList<>();
         known.forEach((name, own) -> {
             IndexMetadata index = state.indices().get(name);
-            if (index != null && FeedPosition.isContinued(own, index)) {
+            if (index != null
+                    && FeedPosition.isContinued(own, index)
+                    && (index.getState() == IndexMetadata.State.CLOSED
+                            || !access.renewed().view(state).indices().containsKey(name))) {
                 next.addIndices(own);
             } else {
                 deleted.add(name);
@@ -204,6 +208,7 @@ final class ChangePages {
             own.close();
         }
         indices.forEach(index -> next.addIndices(index.toCursor(reached)));
+        next.setState(Polling.versionOf(state));
         List<ShardRead> positions = reached.entrySet().stream()
                 .map(each -> ShardRead.newBuilder()
                         .setShard(each.getKey())

@@ -62,8 +62,8 @@ final class ChangesEndpoint implements RestEndpoint {
     }
 
     private RestResponse changes(RestRequest request) {
-        FeatureLevels.requireReached(watcher.current().featureLevel(), FeatureLevels.VERSION_1_1, "_changes");
         Json body = request.optionalJson();
+        FeatureLevels.requireReached(watcher.current().featureLevel(), FeatureLevels.VERSION_1_1, "_changes");
         body.allowOnly("_changes", "since");
         String since = body.textOr("since", request.get(SINCE, "now"));
         int size = request.get(SIZE, DEFAULT_SIZE);

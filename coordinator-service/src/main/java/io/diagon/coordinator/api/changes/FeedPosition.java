@@ -54,7 +54,9 @@ record FeedPosition(IndexMetadata index, List<ShardPosition> shards) {
             throw Polling.malformed();
         }
         for (Replacement step : steps) {
-            if (!step.hasRebuilt()) {
+            if (step.getChangesSources()) {
+                throw expired(index, "a rebuild has changed its documents");
+            } else if (!step.hasRebuilt()) {
                 shards = Replacements.inherited(shards, step);
             } else if (Lists.transform(shards, ShardPosition::getNextSeqNo)
                     .equals(Lists.transform(step.getRebuilt().getSourceEndsList(), ShardPosition::getNextSeqNo))) {

@@ -55,6 +55,7 @@ final class AutomaticSplits implements Jobs.Source {
     private static boolean mayGrow(IndexMetadata index) {
         Split last = index.getSplit();
         return IndexSettings.AUTO_SHARD_MAX_SIZE.in(index.getSettingsMap()) > 0
+                && IndexSettings.ROUTING_PARTITION_SIZE.in(index.getSettingsMap()) == 1
                 && index.getState() == IndexMetadata.State.OPEN
                 && !index.hasRecoverySource()
                 && !ClusterBlocks.forbidsWrites(index)

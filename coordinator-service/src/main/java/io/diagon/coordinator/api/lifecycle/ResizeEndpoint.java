@@ -1,6 +1,5 @@
 package io.diagon.coordinator.api.lifecycle;
 
-import com.google.common.collect.Iterables;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardKey;
 import io.diagon.coordinator.api.tasks.TaskRunner;
@@ -186,8 +185,7 @@ final class ResizeEndpoint implements RestEndpoint {
             throw SearchException.validation(
                     "a split without a target takes exactly the setting index.number_of_shards");
         }
-        commands.execute(
-                splitInPlace(source, Iterables.getOnlyElement(settings.values())), TimeoutParameters.master(request));
+        commands.execute(splitInPlace(source, settings.values().iterator().next()), TimeoutParameters.master(request));
         return tasks.run(request, ACTION, "split of [" + source.getName() + "]", json -> {}, task -> {
             commands.await(
                     state -> split(state, source)

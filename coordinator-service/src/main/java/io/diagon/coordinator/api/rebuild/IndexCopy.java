@@ -77,9 +77,10 @@ final class IndexCopy {
                 .forEach(each -> rejections.put(new Key(each.getShard(), each.getId()), each));
     }
 
+    /** It has one rejection too many if it lacks some, so the next run fails too. */
     RebuildProgress progress() {
         return progress.clone()
-                .addAllRejections(Iterables.limit(rejections.values(), MAX_REJECTIONS))
+                .addAllRejections(Iterables.limit(rejections.values(), MAX_REJECTIONS + 1))
                 .build();
     }
 
@@ -248,7 +249,7 @@ final class IndexCopy {
         }
         List<BulkExecutor.Copied> copies = new ArrayList<>();
         List<TargetShards.Read> origins = new ArrayList<>();
-        Map<TargetShards.Read, Failure> failures = new IdentityHashMap<>();
+        IdentityHashMap<TargetShards.Read, Failure> failures = new IdentityHashMap<>();
         for (TargetShards.Read read : reads) {
             try {
                 WriteOperation copy = asCopy(read.operation(), VersionType.FORCED);

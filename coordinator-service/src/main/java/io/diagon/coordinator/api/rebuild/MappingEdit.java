@@ -5,6 +5,8 @@ import io.diagon.coordinator.core.index.DefinitionParser;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.dsl.mapping.MappingWriter;
+import io.diagon.error.SearchException;
+import io.diagon.index.SemanticFields;
 import io.diagon.protocol.cluster.IndexDefinition;
 import io.diagon.protocol.mapping.IndexMapping;
 import java.util.List;
@@ -34,12 +36,28 @@ final class MappingEdit {
         return definition.getMapping();
     }
 
+    /** False also for an edit that cannot be repeated, because its removed field is gone. */
+    static boolean changes(IndexMapping present, Json edit) {
+        try {
+            return !toJson(apply(present, edit))
+                    .toBytes()
+                    .equals(toJson(present).toBytes());
+        } catch (SearchException invalid) {
+            return false;
+        }
+    }
+
     private static Json object(Json present, Json edit, boolean dotsArePaths) {
         Json result = present;
         for (Map.Entry<String, Json> member : edit.asObject("mappings").entrySet()) {
             Json value = member.getValue();
             if (member.getKey().equals(PROPERTIES)) {
                 Json fields = present.find(PROPERTIES).orElse(Json.EMPTY_OBJECT);
+                for (Map.Entry<String, Json> field : value.asObject(PROPERTIES).entrySet()) {
+                    if (isSemantic(field.getValue()) && isSemantic(fields.at(field.getKey()))) {
+                        fields = fields.with(field.getKey() + SemanticFields.SUFFIX, null); // the new model defines it
+                    }
+                }
                 for (Map.Entry<String, Json> field : value.asObject(PROPERTIES).entrySet()) {
                     fields = withField(fields, field.getKey(), field.getValue(), dotsArePaths);
                 }
@@ -68,6 +86,10 @@ final class MappingEdit {
         }
         return fields.with(
                 name, object(present != null && isObject(present) ? present : Json.EMPTY_OBJECT, edit, dotsArePaths));
+    }
+
+    private static boolean isSemantic(Json field) {
+        return field.isObject() && field.textOr("type", "").equals("semantic");
     }
 
     private static boolean isObject(Json field) {

@@ -1,5 +1,6 @@
 package io.diagon.coordinator.api.rebuild;
 
+import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.FeatureLevels;
 import io.diagon.cluster.Replacements;
@@ -17,12 +18,14 @@ import io.diagon.coordinator.http.RestEndpoint;
 import io.diagon.coordinator.http.RestRequest;
 import io.diagon.coordinator.http.RestResponse;
 import io.diagon.coordinator.http.RestRoutes;
+import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.mapping.MappingWriter;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.ingest.IngestPipelines;
 import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.cluster.StoredCode;
 import io.diagon.protocol.lifecycle.Rebuild;
 import io.diagon.protocol.lifecycle.RebuildProgress;
 import io.diagon.protocol.lifecycle.RebuildReport;
@@ -87,9 +90,12 @@ final class RebuildEndpoint implements RestEndpoint {
     }
 
     private RestResponse rebuild(RestRequest request) {
+        Json body = request.optionalJson();
         FeatureLevels.requireReached(commands.state().featureLevel(), FeatureLevels.VERSION_1_1, "_rebuild");
+        StoredCode pipeline = commands.state().code(StoredCode.Kind.INGEST_PIPELINE, body.textOr("pipeline", ""));
         RebuildRequest wanted = RebuildRequest.parse(
-                request.optionalJson(),
+                body,
+                pipeline == null ? ByteString.EMPTY : pipeline.getDefinition(),
                 request.get(DRY_RUN, false),
                 request.get(TaskRunner.REQUESTS_PER_SECOND, Double.POSITIVE_INFINITY));
         Rebuild rebuild = wanted.rebuild();
@@ -100,7 +106,9 @@ final class RebuildEndpoint implements RestEndpoint {
         if (!rebuild.getPipeline().isEmpty()) {
             var _ = pipelines.get(rebuild.getPipeline());
         }
-        indices.forEach(index -> MappingEdit.apply(index.getMapping(), wanted.mappings()));
+        indices.stream()
+                .filter(index -> !wanted.hasRebuilt(index))
+                .forEach(index -> MappingEdit.apply(index.getMapping(), wanted.mappings()));
         Access access = request.access();
         IndexMetadata first = start(indices.getFirst().getName(), wanted, access);
         if (rebuild.getIsDryRun()) {
@@ -144,7 +152,7 @@ final class RebuildEndpoint implements RestEndpoint {
             IndexBlocks.check(commands.state(), source, IndexBlocks.Level.METADATA);
             IndexBlocks.check(commands.state(), source, IndexBlocks.Level.READ);
             try {
-                if (!wanted.runsOn(source)) {
+                if (!wanted.runsOn(source) && !wanted.hasRebuilt(source)) {
                     commands.as(access).execute(wanted.toCommand(source), MASTER_TIMEOUT);
                 }
                 return commands.state()

@@ -1,6 +1,7 @@
 package io.diagon.coordinator.api.rebuild;
 
 import com.google.common.hash.Hashing;
+import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.IndexTemplates;
 import io.diagon.cluster.Replacements;
@@ -19,8 +20,11 @@ import java.util.List;
 /** The body of {@code POST _rebuild}. Immutable. */
 record RebuildRequest(Json mappings, AnalysisSettings analysis, Rebuild rebuild) {
 
-    /** @param perSecond infinite: no limit */
-    static RebuildRequest parse(Json body, boolean isDryRun, double perSecond) {
+    /**
+     * @param pipeline the stored definition of the one that the body names
+     * @param perSecond infinite: no limit
+     */
+    static RebuildRequest parse(Json body, ByteString pipeline, boolean isDryRun, double perSecond) {
         body.allowOnly("_rebuild", "mappings", "settings", "pipeline", "switch");
         String mode = body.textOr("switch", "auto");
         if (!mode.equals("auto") && !mode.equals("manual")) {
@@ -30,8 +34,9 @@ record RebuildRequest(Json mappings, AnalysisSettings analysis, Rebuild rebuild)
         SettingsParser.Parsed settings =
                 SettingsParser.parse(body.find("settings").orElse(Json.EMPTY_OBJECT));
         Rebuild rebuild = Rebuild.newBuilder()
-                .setRequestHash(
-                        Hashing.sha256().hashBytes(body.toBytes().toByteArray()).toString())
+                .setRequestHash(Hashing.sha256()
+                        .hashBytes(body.toBytes().concat(pipeline).toByteArray())
+                        .toString())
                 .putAllSettings(settings.values())
                 .addAllRemovedSettings(settings.removed())
                 .addAllChangedFields(MappingEdit.changedFields(mappings))
@@ -55,6 +60,24 @@ record RebuildRequest(Json mappings, AnalysisSettings analysis, Rebuild rebuild)
                         .filter(other ->
                                 !other.getIsDryRun() && other.getRequestHash().equals(rebuild.getRequestHash()))
                         .isPresent();
+    }
+
+    /** Whether the same request has rebuilt the index last. Its pipeline must not change the documents twice. */
+    boolean hasRebuilt(IndexMetadata index) {
+        boolean hasChanges = !mappings.members().isEmpty()
+                || !rebuild.getPipeline().isEmpty()
+                || rebuild.getSettingsCount() > 0
+                || analysis.getSerializedSize() > 0;
+        return hasChanges
+                && !rebuild.getIsDryRun()
+                && !index.hasSplit()
+                && index.getReplacementsCount() > 0
+                && index.getReplacementsList().getLast().getRequestHash().equals(rebuild.getRequestHash())
+                && index.getSettingsMap()
+                        .entrySet()
+                        .containsAll(rebuild.getSettingsMap().entrySet())
+                && rebuild.getRemovedSettingsList().stream().noneMatch(index::containsSettings)
+                && (!rebuild.getPipeline().isEmpty() || !MappingEdit.changes(index.getMapping(), mappings));
     }
 
     ClusterCommand.Builder toCommand(IndexMetadata source) {
@@ -89,6 +112,9 @@ record RebuildRequest(Json mappings, AnalysisSettings analysis, Rebuild rebuild)
                 }
             });
         });
+        if (!Replacements.storesWholeSource(target.getMapping())) {
+            warnings.add("the values that [_source] leaves out are lost, and no later rebuild is possible");
+        }
         return warnings;
     }
 }

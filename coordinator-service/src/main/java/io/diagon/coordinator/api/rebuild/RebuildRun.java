@@ -145,7 +145,7 @@ final class RebuildRun {
     private void follow() {
         long retryNanos = System.nanoTime();
         long handoffNanos = retryNanos;
-        for (Rebuild rebuild; (rebuild = current().orElse(null)) != null; ) {
+        for (Rebuild rebuild; (rebuild = current().orElse(null)) != null && !hasTooManyRejections(); ) {
             double perSecond = rebuild.getRequestsPerSecond();
             long start = System.nanoTime();
             int changes = copy.advance(perSecond > 0 ? (int) Math.ceil(perSecond) : Integer.MAX_VALUE);

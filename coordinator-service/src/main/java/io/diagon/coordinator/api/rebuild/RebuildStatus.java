@@ -46,7 +46,10 @@ record RebuildStatus(IndexMetadata index, Phase phase) {
                     case FAILED -> Phase.FAILED;
                     case RETIRED -> Phase.DONE;
                     case HANDOFF -> Phase.SWITCHING;
-                    case FILLING, TARGET, UNRECOGNIZED -> progress.getIsCaughtUp() ? caughtUp : Phase.COPYING;
+                    case FILLING, TARGET, UNRECOGNIZED ->
+                        progress.getIsCaughtUp() && progress.getRejectionsCount() <= IndexCopy.MAX_REJECTIONS
+                                ? caughtUp
+                                : Phase.COPYING;
                 }));
     }
 

@@ -82,9 +82,9 @@ final class TailEndpoint implements RestEndpoint {
     }
 
     private RestResponse tail(RestRequest request) {
+        Json given = request.optionalJson();
         RequestScope.current().requireWorker(); // the front has no room for requests that wait
         FeatureLevels.requireReached(watcher.current().featureLevel(), FeatureLevels.VERSION_1_1, "_tail");
-        Json given = request.optionalJson();
         given.allowOnly(
                 "_tail",
                 "since",
@@ -111,7 +111,7 @@ final class TailEndpoint implements RestEndpoint {
             }
             memory.close();
             cursor = page.cursor;
-            if (feed.await(watcher.current(), page.positions, remaining)) {
+            if (feed.awaitForClient(watcher.current(), page.positions, remaining)) {
                 Uninterruptibles.sleepUninterruptibly(Comparators.min(SEARCH_PAUSE, Polling.remaining(end)));
             }
         }
@@ -131,7 +131,8 @@ final class TailEndpoint implements RestEndpoint {
                 request.variable("index"),
                 (builder, context) -> SearchBodyParser.parse(body, builder, context),
                 NewDocuments.OPTIONS);
-        try (NewDocuments documents = searches.newDocuments(search)) {
+        try (NewDocuments documents =
+                searches.newDocuments(search, cursor == null ? List.of() : cursor.getPositionsList())) {
             NewDocuments.Positions present = documents.present();
             long startMillis = cursor == null ? System.currentTimeMillis() : cursor.getStartMillis();
             NewDocuments.Positions known =
@@ -163,8 +164,9 @@ final class TailEndpoint implements RestEndpoint {
                     TailCursor.newBuilder()
                             .addAllPositions(all.values())
                             .setStartMillis(startMillis)
+                            .setState(Polling.versionOf(watcher.current()))
                             .build(),
-                    hits.size() == size,
+                    hits.size() == size || documents.hasRetired(),
                     reads(documents.indices(), reached));
         }
     }
@@ -198,6 +200,7 @@ final class TailEndpoint implements RestEndpoint {
                         < cursor.getPositionsCount()) {
             throw Polling.malformed();
         }
+        Polling.requireState(watcher, cursor.getState());
         return cursor;
     }
 

@@ -96,7 +96,7 @@ final class PivotRun implements AutoCloseable {
                 NewDocuments.OPTIONS);
         SearchRequest all = search.ofSources();
         this.sources = all.targets();
-        this.documents = services.searches.newDocuments(all);
+        this.documents = services.searches.newDocuments(all, List.of());
         this.startNanos = System.nanoTime();
     }
 

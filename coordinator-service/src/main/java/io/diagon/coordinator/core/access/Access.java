@@ -3,6 +3,7 @@ package io.diagon.coordinator.core.access;
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.DataStreams;
+import io.diagon.cluster.Replacements;
 import io.diagon.dsl.format.DateMathNames;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
@@ -349,13 +350,23 @@ public record Access(
         }
         checkName(state, shard.getIndexName());
         IndexMetadata index = state.indices().get(shard.getIndexName());
-        if (index == null
-                || !(index.getUuid().equals(shard.getIndexUuid())
-                        || (index.getSplit().getPartnerUuid().equals(shard.getIndexUuid())
-                                && user.privileges().permits(Action.REBUILD, index)))) {
+        if (index == null) {
             throw SearchException.noSuchIndex(shard.getIndexName());
         }
-        return user.privileges().restriction(index).now();
+        return user.privileges()
+                .restriction(index.getUuid().equals(shard.getIndexUuid()) ? index : unlisted(state, index, shard))
+                .now();
+    }
+
+    /** An index that this one has replaced, or the target of its rebuild. The present aliases choose the rules. */
+    private IndexMetadata unlisted(ClusterState state, IndexMetadata index, ShardId shard) {
+        String uuid = shard.getIndexUuid();
+        return state.indexByUuid(uuid)
+                .filter(_ -> Replacements.since(uuid, index).isPresent()
+                        || (index.getSplit().getPartnerUuid().equals(uuid)
+                                && user.privileges().permits(Action.REBUILD, index)))
+                .map(other -> index.toBuilder().setMapping(other.getMapping()).build())
+                .orElseThrow(() -> SearchException.noSuchIndex(shard.getIndexName()));
     }
 
     /** Refuses a feature that would count hidden documents. */

@@ -12,6 +12,7 @@ import io.diagon.coordinator.core.cluster.NodeClient;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
+import io.diagon.memory.FairShare;
 import io.diagon.memory.LargeMessages;
 import io.diagon.memory.MemoryAccount;
 import io.diagon.protocol.changes.AwaitChangesRequest;
@@ -34,7 +35,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
 
@@ -50,7 +50,11 @@ public final class ChangeFeed {
     /** A waiting reader notices a new index or a new primary after this time. It costs a call to each node. */
     private static final Duration WAIT_TIME = Duration.ofSeconds(1);
 
+    /** Each holds a call to the data nodes. */
+    private static final int MAX_WAITING_CLIENTS = 256;
+
     private final NodeClient client;
+    private final FairShare waiting = new FairShare(() -> MAX_WAITING_CLIENTS);
 
     public ChangeFeed(NodeClient client) {
         this.client = client;
@@ -109,7 +113,7 @@ public final class ChangeFeed {
                         .addAllShards(Lists.transform(own, ShardRead::getShard))
                         .setStateVersion(state.version())
                         .build());
-        SortedMap<Integer, CountShardsResponse.Count> counts = new TreeMap<>();
+        Map<Integer, CountShardsResponse.Count> counts = new TreeMap<>();
         client.callAll(requests, ShardWriteServiceGrpc.getCountShardsMethod(), CALL_TIME)
                 .forEach((node, outcome) -> Streams.forEachPair(
                         Objects.requireNonNull(requests.get(node)).getShardsList().stream()
@@ -140,6 +144,22 @@ public final class ChangeFeed {
             return false;
         }
         return client.awaitChanges(requests, wait.plus(WAIT_TIME));
+    }
+
+    /** Like {@link #await}. Fails with status 429 if the user has its share of the waiting clients. */
+    public boolean awaitForClient(ClusterState state, List<ShardRead> positions, Duration limit) {
+        String user = CurrentUser.name();
+        if (!waiting.tryAcquire(user, 1)) {
+            throw new SearchException(
+                    ErrorCode.REJECTED_EXECUTION,
+                    "a coordinator lets [" + MAX_WAITING_CLIENTS + "] requests wait for changes"
+                            + FairShare.describeShare(user));
+        }
+        try {
+            return await(state, positions, limit);
+        } finally {
+            waiting.release(user, 1);
+        }
     }
 
     private static Map<Node, List<ShardRead>> byNode(ClusterState state, List<ShardRead> reads) {

@@ -3,10 +3,15 @@ package io.diagon.coordinator.core.changes;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Parser;
+import io.diagon.cluster.ClusterState;
+import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.RequestScope;
+import io.diagon.protocol.changes.StateVersion;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
 /** The parameters that {@code _changes} and {@code _tail} share. */
@@ -29,6 +34,25 @@ public final class Polling {
         RequestScope.current().checkCancelled();
         RequestScope.current().renewDeadline();
         return Duration.ofNanos(endNanos - System.nanoTime());
+    }
+
+    /** For a cursor that was made with this state, or with an older one. */
+    public static StateVersion versionOf(ClusterState state) {
+        return StateVersion.newBuilder()
+                .setClusterUuid(state.clusterUuid())
+                .setTerm(state.term())
+                .setVersion(state.version())
+                .build();
+    }
+
+    /** Fails with status 503 if this coordinator cannot get the state that another one has made the cursor with. */
+    public static void requireState(ClusterStateWatcher watcher, StateVersion ofCursor) {
+        Predicate<ClusterState> isOld = state -> state.clusterUuid().equals(ofCursor.getClusterUuid())
+                && !state.reaches(ofCursor.getTerm(), ofCursor.getVersion());
+        if (isOld.test(watcher.current()) && isOld.test(watcher.refresh())) {
+            throw new SearchException(
+                    ErrorCode.MASTER_NOT_DISCOVERED, "the cursor is newer than the cluster state of this coordinator");
+        }
     }
 
     /** A cursor may be a part of a URL. */

@@ -2,6 +2,7 @@ package io.diagon.coordinator.core.search;
 
 import com.google.common.collect.Lists;
 import com.google.common.collect.Maps;
+import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.Replacements;
 import io.diagon.cluster.ShardKey;
 import io.diagon.cluster.Uploads;
@@ -16,9 +17,11 @@ import io.diagon.dsl.Queries;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.changes.ShardPosition;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.jobs.IndexPosition;
 import io.diagon.protocol.lifecycle.Replacement;
+import io.diagon.protocol.lifecycle.Split;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.query.RangeQuery;
 import io.diagon.protocol.search.SearchContext;
@@ -71,6 +74,7 @@ public final class NewDocuments implements AutoCloseable {
                             .setName(index.getName())
                             .setCreationMillis(index.getCreationMillis())
                             .setUuid(index.getUuid())
+                            .setEpoch(index.getEpoch())
                             .addAllOperations(IntStream.range(0, index.getNumberOfShards())
                                     .mapToObj(shard -> operations.applyAsLong(index, shard))
                                     .toList())
@@ -87,6 +91,7 @@ public final class NewDocuments implements AutoCloseable {
             IndexPosition known = byName.getOrDefault(index.getName(), IndexPosition.getDefaultInstance());
             return Replacements.since(known.getUuid(), index)
                     .filter(steps -> known.getOperationsCount() > 0
+                            && known.getEpoch() == index.getEpoch()
                             && (followsRebuilds || steps.stream().noneMatch(Replacement::hasRebuilt)))
                     .map(steps -> {
                         List<Long> operations = known.getOperationsList();
@@ -96,6 +101,22 @@ public final class NewDocuments implements AutoCloseable {
                         return operations;
                     })
                     .filter(operations -> operations.size() == index.getNumberOfShards());
+        }
+
+        /** The old index of a rebuild, while it exists and has operations after these positions; or else the index. */
+        IndexMetadata unfinished(IndexMetadata index, ClusterState state) {
+            for (Replacement step : index.getReplacementsList()) {
+                List<ShardPosition> ends = step.getRebuilt().getSourceEndsList();
+                Optional<IndexMetadata> retired = state.indexByUuid(step.getSourceUuid());
+                if (retired.flatMap(old -> follow(old, true))
+                        .filter(read -> IntStream.range(0, ends.size())
+                                .anyMatch(shard ->
+                                        read.get(shard) < ends.get(shard).getNextSeqNo()))
+                        .isPresent()) {
+                    return retired.orElseThrow();
+                }
+            }
+            return index;
         }
 
         /** Whether no operation of the index is before these positions. */
@@ -135,6 +156,11 @@ public final class NewDocuments implements AutoCloseable {
     /** The indices of the search that has opened the readers. */
     public List<IndexMetadata> indices() {
         return Lists.transform(targets, SearchRequest.Target::index);
+    }
+
+    /** Whether one of the {@link #indices} is the old one of a rebuild. The documents of the new one come later. */
+    public boolean hasRetired() {
+        return indices().stream().anyMatch(index -> index.getSplit().getPhase() == Split.Phase.RETIRED);
     }
 
     /** The readers have all operations before these positions. After a failover, they may be lower than before. */

@@ -24,6 +24,7 @@ import io.diagon.memory.MemoryAccount;
 import io.diagon.memory.RequestMemory;
 import io.diagon.memory.RequestScope;
 import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.jobs.IndexPosition;
 import io.diagon.protocol.query.Query;
 import io.diagon.protocol.search.SearchBody;
 import io.diagon.protocol.search.SearchContext;
@@ -137,10 +138,21 @@ public final class Searches {
         return new PinnedReaders(state, pointsInTime, phases, opensIdleShards, keepAlive.toMillis());
     }
 
-    /** Opens readers on all shards of a search with {@link NewDocuments#OPTIONS}, or fails. The caller closes them. */
-    public NewDocuments newDocuments(SearchRequest search) {
+    /**
+     * Opens readers on all shards of a search with {@link NewDocuments#OPTIONS}, or fails. The caller closes them.
+     *
+     * @param known of a reader that wants to finish the old index of a rebuild
+     */
+    public NewDocuments newDocuments(SearchRequest search, List<IndexPosition> known) {
+        NewDocuments.Positions read = NewDocuments.Positions.of(known);
         return new NewDocuments(
-                this, phases, newReaders(false, Duration.ofMillis(pointsInTime.defaultKeepAliveMillis())), search);
+                this,
+                phases,
+                newReaders(false, Duration.ofMillis(pointsInTime.defaultKeepAliveMillis())),
+                search.withTargets(search.targets().stream()
+                        .map(each -> new SearchRequest.Target(
+                                read.unfinished(each.index(), state.get()), each.filters(), each.routing()))
+                        .toList()));
     }
 
     /** Holds the point in time of the search, or opens one, until its request is answered. */

@@ -385,7 +385,7 @@ public final class BulkExecutor {
                 && WriteTarget.find(state, item.index(), false)
                         .map(WriteTarget::index)
                         .filter(index -> !IndexPipelines.isUsed(index.getSettingsMap())
-                                && !TranslatedUpdates.needsCoordinator(index.getMapping()))
+                                && !TranslatedUpdates.needsCoordinator(state, index))
                         .isPresent();
     }
 

@@ -3,6 +3,7 @@ package io.diagon.coordinator.core.write;
 import com.google.common.collect.Lists;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.IndexTemplates;
+import io.diagon.cluster.Replacements;
 import io.diagon.coordinator.core.index.WriteTarget;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkItem;
 import io.diagon.coordinator.core.write.BulkExecutor.BulkItemResponse;
@@ -11,6 +12,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.FieldTypes;
 import io.diagon.memory.RequestScope;
+import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.DynamicTemplate;
 import io.diagon.protocol.mapping.FieldMapping;
 import io.diagon.protocol.mapping.FieldType;
@@ -78,13 +80,23 @@ final class TranslatedUpdates {
 
     private boolean needsCoordinator(String name) {
         try {
-            return needsCoordinator(WriteTarget.find(state.get(), name, false)
-                    .map(target -> target.index().getMapping())
-                    .orElseGet(() -> IndexTemplates.forIndex(state.get(), name, false)
-                            .getMapping())); // an upsert creates the index
+            ClusterState now = state.get();
+            return WriteTarget.find(now, name, false)
+                    .map(target -> needsCoordinator(now, target.index()))
+                    .orElseGet(() -> needsCoordinator( // an upsert creates the index
+                            IndexTemplates.forIndex(now, name, false).getMapping()));
         } catch (SearchException invalid) {
             return false; // reported when the operation is routed
         }
+    }
+
+    /** A write that meets the switch of a rebuild goes on to its target. */
+    static boolean needsCoordinator(ClusterState state, IndexMetadata index) {
+        return needsCoordinator(index.getMapping())
+                || Replacements.runningRebuild(index)
+                        .flatMap(_ -> state.indexByUuid(index.getSplit().getPartnerUuid()))
+                        .filter(target -> needsCoordinator(target.getMapping()))
+                        .isPresent();
     }
 
     /** Whether the coordinator has to add parsed queries or embeddings to the documents. */

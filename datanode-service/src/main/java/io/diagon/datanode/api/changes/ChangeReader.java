@@ -88,6 +88,7 @@ public final class ChangeReader {
         } else if (batch.hasRoom() && next < start.getDocumentsEnd()) {
             next = pool.orRemote(shard.remote().mayWait()).call(() -> LiveDocuments.read(shard, start, batch));
             // The view may lack a document that an operation has replaced. No failover must undo that operation.
+            shard.awaitRunningWrite();
             group.awaitAcknowledged(shard.replicationState().maxSeqNo(), WAIT_MILLIS);
         } else if (batch.hasRoom() && next < end) {
             next = pool.call(() -> readLog(shard, start.getNextSeqNo(), end, batch));

@@ -55,7 +55,8 @@ final class LiveDocuments {
         long end = Math.min(from.getDocumentsEnd(), from.getNextSeqNo() + Math.max(MIN_WINDOW, WINDOW_FACTOR * size));
         shard.remote().resume();
         try (EngineView view = shard.engine().acquireView()) {
-            if (view.checkpoint() < end - 1) {
+            // An older view may have a document that an operation before the log has deleted.
+            if (view.checkpoint() < from.getDocumentsEnd() - 1) {
                 shard.maintenance().refreshUncounted();
             }
         }

@@ -132,7 +132,8 @@ final class ReplicaSender implements Runnable {
 
     private void sendRecords(ReplicaStream stream, ViewSender views, long first) {
         LogCursor cursor = group.shard().translog().cursor();
-        RetainedLogSender retained = new RetainedLogSender(group.shard());
+        RetainedLogSender retained = new RetainedLogSender(
+                group.shard(), group.context().recoveries().rate(), this::signal);
         AppendOperations sent = AppendOperations.getDefaultInstance();
         long next = first;
         int window = BATCHES_UNDER_WAY;

@@ -432,8 +432,7 @@ public final class IndexShard {
 
     /** Deletes the committed part of the translog, after the retained log has taken it. */
     void trimLog(Translog translog, long committedSeqNo, long bytesForSplit) {
-        retainedLog().retain(committedSeqNo, settings.history());
-        translog.trim(committedSeqNo, bytesForSplit);
+        translog.trim(committedSeqNo, bytesForSplit, retainedLog().retain(committedSeqNo, settings.history()));
     }
 
     /** Fails unless the shard is {@code STARTED}. */

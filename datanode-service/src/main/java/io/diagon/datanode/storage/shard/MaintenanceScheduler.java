@@ -174,8 +174,8 @@ public final class MaintenanceScheduler {
 
     private WorkerPool poolOf(Kind kind) {
         return switch (kind) {
-            case REFRESH, SYNC, STATS, RELEASE, EXPIRE_LOG -> pools.maintenance();
-            case FLUSH, PRUNE_TOMBSTONES -> pools.flush();
+            case REFRESH, SYNC, STATS, RELEASE -> pools.maintenance();
+            case FLUSH, PRUNE_TOMBSTONES, EXPIRE_LOG -> pools.flush();
             case MERGE -> pools.merge();
             case SMALL_MERGE -> pools.smallMerge();
         };

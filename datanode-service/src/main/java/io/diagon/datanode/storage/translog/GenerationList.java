@@ -108,11 +108,11 @@ final class GenerationList {
     }
 
     /** Removes and returns the oldest generations that are not needed any more, but never the current one. */
-    synchronized List<Generation> trim(long committed, long retainedBytes) {
+    synchronized List<Generation> trim(long committed, long retainedBytes, long keptGeneration) {
         committedSeqNo = Math.max(committedSeqNo, committed);
         long bytes = generations.stream().mapToLong(Generation::bytes).sum();
         List<Generation> removed = new ArrayList<>();
-        while (generations.size() > 1) {
+        while (generations.size() > 1 && generations.getFirst().number() < keptGeneration) {
             Generation oldest = generations.getFirst();
             if (oldest.maxSeqNo() > committed || (bytes <= retainedBytes && generations.size() <= MAX_RETAINED)) {
                 break;

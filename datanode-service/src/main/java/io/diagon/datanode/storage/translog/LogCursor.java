@@ -63,9 +63,16 @@ public final class LogCursor {
             DataInputStream input =
                     new DataInputStream(new BufferedInputStream(new FileInputStream(file.getFD()), BUFFER_BYTES));
             List<LogRecord> records = new ArrayList<>();
+            int paid = 0; // a skipped record leaves its heap to the next one
             for (long bytes = 0; next <= Math.min(last, holding.maxSeqNo()) && bytes < operationBytes; ) {
-                LogRecord record = nextRecord(input, holding, beforeRecord);
+                int length = input.readInt();
+                if (length > paid && length < holding.bytes()) {
+                    beforeRecord.accept(length - paid);
+                    paid = length;
+                }
+                LogRecord record = nextRecord(input, length, holding);
                 if (next > first) {
+                    paid -= length;
                     records.add(record);
                     bytes += record.getOperationBytes();
                 }
@@ -97,10 +104,7 @@ public final class LogCursor {
         return lastFirstSeqNo <= seqNo && seqNo <= next;
     }
 
-    private LogRecord nextRecord(DataInputStream input, Generation holding, IntConsumer beforeRecord)
-            throws IOException {
-        int length = input.readInt();
-        beforeRecord.accept(length);
+    private LogRecord nextRecord(DataInputStream input, int length, Generation holding) throws IOException {
         byte[] payload = GenerationReader.payload(
                 input, length, input.readInt(), holding.bytes() - position - RecordFormat.RECORD_HEADER_BYTES);
         if (payload == null) {

@@ -5,6 +5,7 @@ import io.diagon.error.SearchException;
 import io.diagon.files.DurableFiles;
 import io.diagon.protocol.replication.LogRecord;
 import io.diagon.protocol.replication.RetainedRange;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,8 +55,8 @@ public final class RetainedLog {
     private final Path directory;
     private final GenerationList translog;
     private final LongSupplier maxSeqNo;
-    /** Held during calls of the disk. Readers take it only to find a file. */
-    private final ReentrantLock lock = new ReentrantLock();
+    /** Held during calls of the disk. Readers take it only to find a file, also between two deletions. */
+    private final ReentrantLock lock = new ReentrantLock(true);
 
     private final Deque<LogCursor> cursors = new ConcurrentLinkedDeque<>();
     private RetainedFiles files;
@@ -136,7 +137,7 @@ public final class RetainedLog {
     }
 
     private void setFirstMillis(long millis) throws IOException {
-        if (millis != firstMillis) {
+        if (isOn() && millis != firstMillis) {
             Files.move(
                     directory.resolve(SINCE + firstMillis),
                     directory.resolve(SINCE + millis),
@@ -146,24 +147,28 @@ public final class RetainedLog {
         }
     }
 
-    /** Takes the generations that the engine has committed. The translog may delete them afterwards. */
-    public void retain(long committedSeqNo, Limits limits) {
+    /**
+     * Takes the generations that the engine has committed. Returns the number of the current one. A write may end it
+     * meanwhile, so the translog may delete only those before it.
+     */
+    public long retain(long committedSeqNo, Limits limits) {
+        List<Generation> all = translog.all();
         follow(limits);
         if (!isOn()) {
-            return;
+            return all.getLast().number();
         }
         change(() -> {
-            for (Generation generation : translog.all()) {
+            for (Generation generation : all.subList(0, all.size() - 1)) {
                 if (isOn() // a failure may have ended it meanwhile
-                        && generation.sealed()
                         && generation.maxSeqNo() <= committedSeqNo
                         && generation.maxSeqNo() >= wantedSeqNo) {
                     files.link(generation);
                     joinWithPrevious(generation.minSeqNo(), limits);
                 }
             }
-            deleteOldestWhile(_ -> files.bytes() > limits.maxBytes);
         });
+        expire(0, limits.maxBytes);
+        return all.getLast().number();
     }
 
     private void joinWithPrevious(long seqNo, Limits limits) throws IOException {
@@ -189,16 +194,24 @@ public final class RetainedLog {
 
     /** Deletes the oldest files while they are before the time, or while all files have more than so many bytes. */
     public void expire(long beforeMillis, long maxBytes) {
-        change(() -> deleteOldestWhile(file -> file.lastMillis() < beforeMillis || files.bytes() > maxBytes));
+        deleteOldestWhile(file -> file.lastMillis() < beforeMillis || files.bytes() > maxBytes);
     }
 
-    private void deleteOldestWhile(Predicate<Generation> isUnwanted) throws IOException {
-        while (!files.all().isEmpty() && isUnwanted.test(files.all().getFirst())) {
-            Generation file = files.all().getFirst();
-            wantedSeqNo = Math.max(wantedSeqNo, file.maxSeqNo() + 1);
+    private void deleteOldestWhile(Predicate<Generation> isUnwanted) {
+        while (locked(() -> deleteOldestIf(isUnwanted))) {}
+    }
+
+    private boolean deleteOldestIf(Predicate<Generation> isUnwanted) {
+        if (isClosed || files.all().isEmpty() || !isUnwanted.test(files.all().getFirst())) {
+            return false;
+        }
+        Generation file = files.all().getFirst();
+        wantedSeqNo = Math.max(wantedSeqNo, file.maxSeqNo() + 1);
+        change(() -> {
             setFirstMillis(Math.max(firstMillis, file.lastMillis() + 1));
             files.delete(file);
-        }
+        });
+        return true;
     }
 
     /** The part of the log without gaps that ends with the last operation; empty if nothing is retained. */
@@ -230,6 +243,9 @@ public final class RetainedLog {
      * range of its primary.
      */
     public OptionalLong fill(RetainedRange ofPrimary, List<LogRecord> records) {
+        if (!isOn()) {
+            return OptionalLong.empty();
+        }
         LongSupplier missing = () -> files.firstMissing(Math.max(wantedSeqNo, ofPrimary.getFirstSeqNo()));
         return locked(() -> {
             change(() -> {
@@ -290,8 +306,9 @@ public final class RetainedLog {
      */
     public List<LogRecord> read(long first, long last, long operationBytes, IntConsumer beforeRecord) {
         LogCursor cursor = cursors.stream()
-                .filter(each -> each.isAt(first) && cursors.remove(each))
+                .filter(each -> each.isAt(first))
                 .findFirst()
+                .filter(cursors::remove) // or another reader has taken it
                 .orElseGet(() -> new LogCursor(this::holding));
         try {
             List<LogRecord> records = cursor.readWhole(first, last, operationBytes, beforeRecord);
@@ -302,13 +319,20 @@ public final class RetainedLog {
             return records;
         } catch (SearchException failure) {
             Generation damaged = locked(() -> files.holding(first));
-            if (damaged == null || (failure.code() != ErrorCode.CORRUPT_INDEX && Files.exists(damaged.path()))) {
+            if (damaged == null || !isDamage(failure, damaged)) {
                 throw failure;
             }
             LOG.warn("a file of the retained log is damaged [{}]", damaged.path(), failure);
-            change(() -> deleteOldestWhile(file -> file.minSeqNo() <= first));
+            deleteOldestWhile(file -> file.minSeqNo() <= first);
             return List.of();
         }
+    }
+
+    /** A process without free descriptors cannot open an intact file either. */
+    private static boolean isDamage(SearchException failure, Generation file) {
+        return failure.getCause() instanceof FileNotFoundException
+                ? !Files.exists(file.path())
+                : failure.code() == ErrorCode.CORRUPT_INDEX || failure.code() == ErrorCode.IO;
     }
 
     /** The translog deletes a generation only after this log has it, so the order of both looks matters. */
@@ -347,7 +371,7 @@ public final class RetainedLog {
         change(() -> isClosed = true);
     }
 
-    /** A failure deletes all files, which also frees a full disk. The copy does not ask its primary for them. */
+    /** A failure deletes all files, which also frees a full disk. */
     private void change(DiskWork work) {
         lock.lock();
         try {
@@ -356,7 +380,6 @@ public final class RetainedLog {
             }
         } catch (IOException | SearchException failure) {
             LOG.warn("the retained log starts again after a failure [{}]", directory, failure);
-            wantedSeqNo = maxSeqNo.getAsLong() + 1;
             firstMillis = OFF;
             files = new RetainedFiles(directory);
             try {

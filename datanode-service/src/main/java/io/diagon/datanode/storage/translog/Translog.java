@@ -101,7 +101,7 @@ public final class Translog implements Closeable {
 
     /** Appends the operations in order. They are durable after a {@link #sync} with the returned position. */
     public long append(List<WriteOperation> operations) {
-        long millis = FileFormat.logsTimes() ? Math.max(System.currentTimeMillis(), generations.lastMillis()) : 0;
+        long millis = Math.max(FileFormat.logsTimes() ? System.currentTimeMillis() : 0, generations.lastMillis());
         return appendRecords(LogRecords.of(operations, millis));
     }
 
@@ -247,12 +247,16 @@ public final class Translog implements Closeable {
         }
     }
 
-    /** Deletes the generations that the engine has committed while the log is larger than {@code retainedBytes}. */
-    public void trim(long committedSeqNo, long retainedBytes) {
+    /**
+     * Deletes the generations that the engine has committed while the log is larger than {@code retainedBytes}.
+     *
+     * @param keptGeneration the number of the first one that must stay
+     */
+    public void trim(long committedSeqNo, long retainedBytes, long keptGeneration) {
         syncLock.lock();
         try {
             requireUsable();
-            List<Generation> forgotten = generations.trim(committedSeqNo, retainedBytes);
+            List<Generation> forgotten = generations.trim(committedSeqNo, retainedBytes, keptGeneration);
             if (forgotten.isEmpty()) {
                 return;
             }

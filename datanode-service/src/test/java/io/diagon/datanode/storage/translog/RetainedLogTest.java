@@ -44,8 +44,7 @@ class RetainedLogTest {
                         List.of(WriteOperation.newBuilder().setSeqNo(last).build()), 10 * last));
             }
             translog.roll();
-            log.retain(last, LIMITS);
-            translog.trim(last, 0);
+            translog.trim(last, 0, log.retain(last, LIMITS));
         }
 
         /** The operations up to the first gap. */

@@ -128,7 +128,7 @@ class TranslogPowerLossTest {
         } else {
             forgotten = Math.max(forgotten, random.nextLong(acknowledged + 2) - 1);
             moments.add(new Moment(disk.events(), acknowledged, forgotten));
-            log.trim(forgotten, 0);
+            log.trim(forgotten, 0, Long.MAX_VALUE);
         }
     }
 

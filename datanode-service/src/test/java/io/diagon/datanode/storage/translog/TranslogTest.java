@@ -230,13 +230,13 @@ class TranslogTest {
         log.roll();
         log.append(operations(6, 8));
 
-        log.trim(4, 0);
+        log.trim(4, 0, Long.MAX_VALUE);
 
         assertThat(file(1)).doesNotExist();
         assertThat(file(2)).exists();
         assertThat(log.stats().operations()).isEqualTo(5);
         assertThat(replayed(open(), 4)).containsExactly(5L, 6L, 7L);
-        log.trim(5, 0);
+        log.trim(5, 0, Long.MAX_VALUE);
         assertThat(file(2)).doesNotExist();
         assertThat(log.stats().uncommittedOperations()).isEqualTo(2);
     }
@@ -249,7 +249,7 @@ class TranslogTest {
             log.roll();
         }
 
-        log.trim(49, Long.MAX_VALUE);
+        log.trim(49, Long.MAX_VALUE, Long.MAX_VALUE);
 
         assertThat(file(50)).doesNotExist();
         assertThat(file(51)).as("not committed").exists();

@@ -43,7 +43,7 @@ record DurableCopy(long committed, Map<Long, Long> terms) {
                 new DurableCopy(NativeShardEngine.describeCommit(engine).getCheckpoint(), new TreeMap<>());
         if (Translog.exists(translog)) {
             Path image = Files.createDirectory(disk.root.resolveSibling("image"));
-            for (String name : translog.toFile().list()) {
+            for (String name : translog.toFile().list((_, each) -> !each.equals("retained"))) {
                 Files.write(image.resolve(name), disk.durableContent(translog.resolve(name)));
             }
             try (Translog log = Translog.open(image, LogFile::open, ShardObserver.NONE)) {

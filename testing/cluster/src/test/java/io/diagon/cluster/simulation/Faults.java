@@ -238,7 +238,7 @@ final class Faults {
             case ELECTION -> cluster.masters.elect(millis / 3);
             case FAILED_SYNC -> node.disk.failsNextSync = true;
             case FULL_DISK -> {
-                node.disk.isFull = true;
+                node.disk.isFull = node.disk.mayLackHistory = true;
                 outside.after(millis, () -> node.disk.isFull = false);
             }
             case BUCKET_OUTAGE -> {

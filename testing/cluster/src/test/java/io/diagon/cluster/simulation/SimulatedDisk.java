@@ -19,6 +19,8 @@ final class SimulatedDisk {
     final Path root;
     boolean isFull;
     boolean failsNextSync;
+    /** A retained log gives way to a full disk, and starts again after a failure. */
+    boolean mayLackHistory;
 
     private final Scheduler time = Scheduler.current();
     /** The content at the last sync, of the files that were written since. */
@@ -76,6 +78,7 @@ final class SimulatedDisk {
                 time.sleep(time.draw(time.chance(30) ? 500 : 10));
                 if (failsNextSync) {
                     failsNextSync = false;
+                    mayLackHistory |= path.getParent().endsWith("retained");
                     throw new IOException("Input/output error");
                 }
                 synced.compute(path, (_, _) -> covered == changes ? null : content);

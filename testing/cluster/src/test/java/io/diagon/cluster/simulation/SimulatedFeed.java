@@ -30,6 +30,7 @@ final class SimulatedFeed {
 
     private boolean isOn() {
         return cluster.keepsPromises()
+                && cluster.nodes.stream().noneMatch(node -> node.disk.mayLackHistory)
                 && IndexSettings.HISTORY_RETENTION
                         .in(cluster.index().getSettingsMap())
                         .isPositive();
@@ -74,7 +75,7 @@ final class SimulatedFeed {
         Simulation.note("changes", shard, position, answer);
         if (answer == null || answer.hasFailure()) {
             Invariant.require(
-                    answer == null || answer.getFailure().getCode() != ErrorCode.CURSOR_EXPIRED.number(),
+                    answer == null || !isOn() || answer.getFailure().getCode() != ErrorCode.CURSOR_EXPIRED.number(),
                     "a cursor expires within the retention",
                     position,
                     answer);
