@@ -54,6 +54,12 @@ public final class Replacements {
         return split.hasRebuild() && isRunning ? Optional.of(split.getRebuild()) : Optional.empty();
     }
 
+    /** The index that the running rebuild of the source fills. */
+    public static Optional<IndexMetadata> rebuildTarget(ClusterState state, IndexMetadata source) {
+        return runningRebuild(source)
+                .flatMap(_ -> state.indexByUuid(source.getSplit().getPartnerUuid()));
+    }
+
     /** Only such an index can be rebuilt. */
     public static boolean storesWholeSource(IndexMapping mapping) {
         return (!mapping.hasSourceEnabled() || mapping.getSourceEnabled()) && !mapping.hasSourceFilter();

@@ -57,7 +57,7 @@ public final class Rebuilds {
     /** The request of a dry run ends it much earlier, unless its coordinator dies. */
     private static final Duration DRY_RUN_TIME = Duration.ofMinutes(5);
 
-    /** They apply from the switch on. The target must take each write, and nobody reads its log. */
+    /** The target gets these settings at the switch. Before it, they would block or slow the copy. */
     private static final List<Setting<?>> NOT_WHILE_FILLING = List.of(
             IndexSettings.WRITE_BLOCK,
             IndexSettings.READ_ONLY_BLOCK,

@@ -6,7 +6,7 @@ import io.diagon.testing.Poll;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Nobody sees more through {@code _changes}, {@code _tail} or {@code _rebuild} than through a search. */
+/** {@code _changes}, {@code _tail} and {@code _rebuild} show a user only the data that a search shows. */
 class ChangesSecurityTest extends SecureClusterTest {
     private static Client reader(String name, String rule) {
         return user(name, """

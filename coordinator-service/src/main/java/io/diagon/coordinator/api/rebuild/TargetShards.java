@@ -30,9 +30,9 @@ import java.util.stream.IntStream;
 /**
  * Chooses the shards of the target for one batch of changes. One thread uses it, once.
  *
- * <p>A shard has one document for each id, whatever its routing. So with other shards, two documents of the source may
- * meet in one shard, and a write may have replaced a document that is in another shard now. Both need routing values.
- * Only then does this class ask the target which documents it has.
+ * <p>A shard has one document for each id, whatever its routing. Two documents with one id may map to the same shard of
+ * the target. A write may also replace a document that maps to another shard. Both cases need routing values and
+ * different shards. This class reads the routing values of the target only then.
  */
 final class TargetShards {
     private static final Duration CALL_TIME = Duration.ofSeconds(30);

@@ -26,6 +26,8 @@ import java.util.function.UnaryOperator;
  * Authorizes the parts of one request. It travels with the request, which changes threads. A method that is given a
  * cluster state needs the whole one.
  *
+ * <p>The file has over 400 lines, because all checks share the user, the action and the audit of refusals.
+ *
  * @param renewal returns a user with the current roles, or fails if the account or token is gone
  * @param tenant the header {@code securitytenant}; empty: the global tenant
  * @param action what the request does to its indices

@@ -141,12 +141,11 @@ final class SearchRequestBuilder {
                 caller, targets, body, options.withDefaults(now.settings()), new Cancellation(), steps);
     }
 
-    /** The new mapping may change what the rules of a role hide. So only a user who may rebuild the index reads it. */
+    /** The target needs the permission to rebuild, because its mapping may change the matches of a role's rules. */
     private static ResolvedIndex rebuilt(ResolvedIndex source, ClusterState state, Access access) {
         IndexMetadata index = source.index();
         access.require(Action.REBUILD, index);
-        return Replacements.runningRebuild(index)
-                .flatMap(_ -> state.indexByUuid(index.getSplit().getPartnerUuid()))
+        return Replacements.rebuildTarget(state, index)
                 .map(target -> new ResolvedIndex(
                         target.toBuilder().putAllAliases(index.getAliasesMap()).build(), source.names()))
                 .orElseThrow(

@@ -93,8 +93,7 @@ final class TranslatedUpdates {
     /** A write that meets the switch of a rebuild goes on to its target. */
     static boolean needsCoordinator(ClusterState state, IndexMetadata index) {
         return needsCoordinator(index.getMapping())
-                || Replacements.runningRebuild(index)
-                        .flatMap(_ -> state.indexByUuid(index.getSplit().getPartnerUuid()))
+                || Replacements.rebuildTarget(state, index)
                         .filter(target -> needsCoordinator(target.getMapping()))
                         .isPresent();
     }
