@@ -41,13 +41,18 @@ final class BlobDamage {
         reads.add(new Read(blob, from, to));
     }
 
+    boolean exists() {
+        return damage != null;
+    }
+
     boolean concerns(String blob) {
         return damage != null && damage.blob().equals(blob);
     }
 
     void inflict(SimulatedCluster cluster, boolean deletes) {
         List<ViewFile> files = bucket.recordedFiles(cluster.masters.state()).toList();
-        if (damage != null || files.isEmpty()) {
+        // The reports of the unlisted indices of a rebuild reach no operator.
+        if (damage != null || files.isEmpty() || cluster.rebuilds.hasBegun()) {
             return;
         }
         ViewFile file = time.pick(files);

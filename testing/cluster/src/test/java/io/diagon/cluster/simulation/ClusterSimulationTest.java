@@ -14,11 +14,12 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Runs many simulated clusters, each with another seed. {@code -Ddiagon.simulation=SEED} runs one and prints its
- * events. {@code -Ddiagon.simulation.runs} sets their number.
+ * events. {@code -Ddiagon.simulation.runs} sets their number, and {@code -Ddiagon.simulation.fault} their main fault.
  */
 class ClusterSimulationTest {
     private static final int RUNS =
             Integer.getInteger("diagon.simulation.runs", Suite.volume(Faults.Kind.values().length, 10_000));
+    private static final String FAULT = System.getProperty("diagon.simulation.fault", "");
     /** One of so many runs is repeated, and must be the same again. */
     private static final int REPEAT_EVERY = 23;
 
@@ -43,13 +44,21 @@ class ClusterSimulationTest {
         assertThat(violations).isEmpty();
         assertThat(Faults.Kind.values()).allMatch(kind -> counts.containsKey(kind.name()));
         assertThat(counts.get("acknowledged writes")).isGreaterThan(20L * RUNS);
+        assertThat(counts).containsKey("switches");
         assertThat(counts.get("terms")).isGreaterThan(3L * RUNS);
+    }
+
+    private static long seed(int run) {
+        return FAULT.isEmpty()
+                ? Suite.seed() + run
+                : (Suite.seed() + run) * Faults.Kind.values().length
+                        + Faults.Kind.valueOf(FAULT).ordinal();
     }
 
     private static Map<String, Long> run(AtomicInteger next, List<String> violations) throws IOException {
         try (SimulationJvm jvm = RUNS < 500 ? new SimulationJvm(SimulationJvm.FEW_RUNS) : new SimulationJvm()) {
             for (int run; (run = next.getAndIncrement()) < RUNS; ) {
-                SimulationJvm.Result result = jvm.run(Suite.seed() + run);
+                SimulationJvm.Result result = jvm.run(seed(run));
                 if (run % 500 == 499) {
                     System.out.println("runs " + (run + 1) + ", violations " + violations.size());
                 }

@@ -48,7 +48,8 @@ final class Faults {
         RESTORED_MASTERS,
         SECOND_CLUSTER,
         DAMAGED_BLOB,
-        MISSING_BLOB;
+        MISSING_BLOB,
+        REBUILD;
 
         boolean needsBucket() {
             return Set.of(
@@ -84,6 +85,13 @@ final class Faults {
     void start() {
         isActive = true;
         repeat();
+        if (simulation.mainFault == Kind.REBUILD) {
+            outside.spawn(time.draw(10_000), cluster.rebuilds::start);
+        }
+    }
+
+    boolean hasRestored() {
+        return hasRestored;
     }
 
     void stop() {
@@ -260,6 +268,14 @@ final class Faults {
             case SECOND_CLUSTER -> simulation.rehearseRestore();
             case DAMAGED_BLOB, MISSING_BLOB -> simulation.damage.inflict(cluster, kind == Kind.MISSING_BLOB);
             case NEW_NODE -> cluster.addNode(false);
+            case REBUILD -> {
+                if (time.chance(500)) {
+                    cluster.rebuilds.replaceCoordinator(millis);
+                }
+                if (!simulation.damage.exists()) {
+                    outside.spawn(0, cluster.rebuilds::start);
+                }
+            }
             default -> outside.spawn(0, () -> operate(kind, copy, node));
         }
     }

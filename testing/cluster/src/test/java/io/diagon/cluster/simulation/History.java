@@ -12,8 +12,9 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
-/** The writes of one cluster, and the promises that it has made about them. */
+/** The writes of one index, and the promises that it has made about them. */
 final class History implements Invariant {
     /** Reading the disks after every promise would double the time of a run. */
     private static final int AUDITS_IN_THOUSAND = 150;
@@ -32,7 +33,11 @@ final class History implements Invariant {
 
     private record Position(int shard, long term, long seqNo) {}
 
+    /** By shard: the last write that was acknowledged with a refresh, and without a failed copy. */
+    final Map<Integer, Long> refreshed = new HashMap<>();
+
     private final SimulatedCluster cluster;
+    private final String uuid;
     private final Map<Position, Write> indexed = new HashMap<>();
     private final Map<Position, Write> comparedAndSet = new HashMap<>();
     /** By shard and sequence number. */
@@ -40,8 +45,14 @@ final class History implements Invariant {
     /** By shard: no operation up to this one may be lost. */
     private final Map<Integer, Long> reliedOn = new HashMap<>();
 
-    History(SimulatedCluster cluster) {
+    History(SimulatedCluster cluster, String uuid) {
         this.cluster = cluster;
+        this.uuid = uuid;
+    }
+
+    /** It has no shards after its deletion. */
+    private IndexMetadata index() {
+        return cluster.masters.state().indexByUuid(uuid).orElse(IndexMetadata.getDefaultInstance());
     }
 
     NavigableMap<Long, Write> acknowledged(int shard) {
@@ -83,10 +94,12 @@ final class History implements Invariant {
 
     /** A client, a commit or the view of a replica has the operations up to this one, and can not give them back. */
     void reliesOn(int shard, long seqNo) {
-        if (cluster.keepsPromises() && seqNo > reliedOn.getOrDefault(shard, -1L)) {
+        if (cluster.keepsPromises()
+                && shard < index().getNumberOfShards()
+                && seqNo > reliedOn.getOrDefault(shard, -1L)) {
             reliedOn.put(shard, seqNo);
             Invariant.require(
-                    cluster.index().getInSync(shard).getAllocationIdsCount() > 0,
+                    index().getInSync(shard).getAllocationIdsCount() > 0,
                     "the masters take a shard with writes for new",
                     shard);
             requireUploadedIfIdle(shard);
@@ -98,7 +111,7 @@ final class History implements Invariant {
 
     @Override
     public void committed(ClusterState before, ClusterState after) {
-        IndexMetadata index = cluster.index();
+        IndexMetadata index = index();
         before.indexByUuid(index.getUuid()).ifPresent(known -> {
             for (int shard = 0; shard < index.getNumberOfShards(); shard++) {
                 requireUploadedIfIdle(shard);
@@ -122,15 +135,18 @@ final class History implements Invariant {
 
     private void requireUploadedIfIdle(int shard) {
         Invariant.require(
-                !Uploads.isIdle(cluster.index(), shard)
-                        || uploaded(cluster.index(), shard) >= reliedOn.getOrDefault(shard, -1L),
+                !Uploads.isIdle(index(), shard) || uploaded(index(), shard) >= reliedOn.getOrDefault(shard, -1L),
                 "the manifest of an idle shard lacks operations",
                 shard);
     }
 
+    void audit() {
+        IntStream.range(0, index().getNumberOfShards()).forEach(this::audit);
+    }
+
     /** Each copy that the masters may promote would keep all promises after a loss of power. */
-    void audit(int shard) {
-        IndexMetadata index = cluster.index();
+    private void audit(int shard) {
+        IndexMetadata index = index();
         long needed = Math.max(reliedOn.getOrDefault(shard, -1L), uploaded(index, shard));
         for (SimulatedNode node : cluster.nodes) {
             DurableCopy copy = DurableCopy.readIfInSync(node.disk, index, shard);

@@ -2,6 +2,7 @@ package io.diagon.cluster.simulation;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.MessageLite;
+import io.diagon.cluster.ShardKey;
 import io.diagon.cluster.simulation.jvm.Scheduler;
 import io.diagon.cluster.simulation.jvm.SimulatedProcess;
 import io.diagon.datanode.api.metrics.NodeStatistics;
@@ -44,10 +45,9 @@ public final class MachineHooks {
     }
 
     public static ShardEngine open(EngineProvider engines, Path directory, ShardConfig config) {
+        ShardKey key = ShardStore.keyOfEngine(directory);
         return ScheduledEngine.wrap(
-                engines.open(directory, config),
-                node().cluster.history,
-                ShardStore.keyOfEngine(directory).number());
+                engines.open(directory, config), node().cluster.history(key.indexUuid()), key.number());
     }
 
     public static FileLock tryLock(FileChannel file) throws IOException {

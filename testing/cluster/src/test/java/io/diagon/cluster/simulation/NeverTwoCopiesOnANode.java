@@ -12,8 +12,8 @@ final class NeverTwoCopiesOnANode implements Invariant {
 
     @Override
     public void committed(ClusterState before, ClusterState after) {
-        Set<Place> places = new HashSet<>();
         for (IndexRouting index : after.table().routing().values()) {
+            Set<Place> places = new HashSet<>();
             for (ShardRouting copy : index.getShardsList()) {
                 Invariant.require(
                         copy.getNodeId().isEmpty() || places.add(new Place(copy.getShard(), copy.getNodeId())),

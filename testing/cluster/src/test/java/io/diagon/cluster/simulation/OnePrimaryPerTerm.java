@@ -8,16 +8,18 @@ import java.util.Map;
 
 /** A term has one primary. Terms only increase. */
 final class OnePrimaryPerTerm implements Invariant {
-    private record Term(int shard, long term) {}
+    private record Term(String index, int shard, long term) {}
 
     private final Map<Term, String> primaries = new HashMap<>();
 
     @Override
     public void committed(ClusterState before, ClusterState after) {
-        for (IndexMetadata index : after.indices().values()) {
+        for (IndexMetadata index : after.allIndices()) {
             for (ShardRouting copy : after.shards(index.getUuid())) {
                 if (copy.getPrimary() && !copy.getNodeId().isEmpty()) {
-                    require(copy.getShard(), index.getPrimaryTerms(copy.getShard()), copy.getAllocationId());
+                    require(
+                            new Term(index.getUuid(), copy.getShard(), index.getPrimaryTerms(copy.getShard())),
+                            copy.getAllocationId());
                 }
             }
             before.indexByUuid(index.getUuid()).ifPresent(known -> {
@@ -29,15 +31,10 @@ final class OnePrimaryPerTerm implements Invariant {
         }
     }
 
-    private void require(int shard, long term, String allocationId) {
-        String known = primaries.putIfAbsent(new Term(shard, term), allocationId);
+    private void require(Term term, String allocationId) {
+        String known = primaries.putIfAbsent(term, allocationId);
         Simulation.count("terms", known == null ? 1 : 0);
         Invariant.require(
-                known == null || known.equals(allocationId),
-                "two primaries in a term",
-                shard,
-                term,
-                known,
-                allocationId);
+                known == null || known.equals(allocationId), "two primaries in a term", term, known, allocationId);
     }
 }

@@ -12,8 +12,8 @@ import java.util.List;
 final class PromotedOnlyFromInSync implements Invariant {
     @Override
     public void committed(ClusterState before, ClusterState after) {
-        for (IndexMetadata known : before.indices().values()) {
-            IndexMetadata index = after.indexByUuid(known.getUuid()).orElseThrow();
+        for (IndexMetadata known : before.allIndices()) {
+            IndexMetadata index = after.indexByUuid(known.getUuid()).orElse(IndexMetadata.getDefaultInstance());
             for (int shard = 0; shard < index.getNumberOfShards(); shard++) {
                 List<String> inSync = known.getInSync(shard).getAllocationIdsList();
                 if (inSync.isEmpty() || Uploads.isIdle(known, shard)) {

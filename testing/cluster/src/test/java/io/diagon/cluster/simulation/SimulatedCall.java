@@ -52,7 +52,8 @@ final class SimulatedCall<Q, R> extends ClientCall<Q, R> {
         this.options = options;
         SimulatedProcess peer = server == null ? client : server.process();
         this.requests = new Direction(client, peer, Thread::startVirtualThread);
-        this.responses = new Direction(peer, client, options.getExecutor());
+        this.responses = new Direction(
+                peer, client, Objects.requireNonNullElse(options.getExecutor(), Thread::startVirtualThread));
     }
 
     private final class Direction {

@@ -3,8 +3,11 @@ package io.diagon.cluster.simulation;
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.ShardCopies;
+import io.diagon.cluster.ShardKey;
 import io.diagon.cluster.simulation.History.Write;
 import io.diagon.cluster.simulation.jvm.Scheduler;
+import io.diagon.index.DocumentRouter;
+import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.node.NodeBulkRequest;
 import io.diagon.protocol.node.NodeGetRequest;
@@ -18,7 +21,7 @@ import io.diagon.protocol.write.GetResponse;
 import io.diagon.protocol.write.WriteOperation;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** Write and read as coordinators do, and check every answer. */
@@ -36,9 +40,6 @@ final class SimulatedClients {
 
     private final Scheduler time = Scheduler.current();
     private final SimulatedCluster cluster;
-    private final History history;
-    /** By shard: the last write that was acknowledged with a refresh, and without a failed copy. */
-    private final Map<Integer, Long> refreshed = new HashMap<>();
     /** The ids whose deletion was sent. They are never written again. */
     private final Set<String> deleted = new HashSet<>();
 
@@ -47,7 +48,6 @@ final class SimulatedClients {
 
     SimulatedClients(SimulatedCluster cluster) {
         this.cluster = cluster;
-        this.history = cluster.history;
     }
 
     /** Sends writes for this time, and does not wait for their answers. Pauses let shards become idle. */
@@ -68,7 +68,7 @@ final class SimulatedClients {
                 ? RefreshPolicy.NONE
                 : time.pick(List.of(RefreshPolicy.IMMEDIATE, RefreshPolicy.WAIT_FOR));
         write(time.chance(800) ? cluster.masters.state() : cluster.masters.recentState(), shard, refresh);
-        if (cluster.keepsPromises()) {
+        if (cluster.keepsPromises() && shard < cluster.index().getNumberOfShards()) {
             read(
                     time.pick(cluster.copies().stream()
                             .filter(copy -> copy.getShard() == shard)
@@ -80,10 +80,15 @@ final class SimulatedClients {
 
     /** Returns whether the primary has acknowledged the request. */
     boolean write(ClusterState known, int shard, RefreshPolicy refresh) {
+        IndexMetadata index = SimulatedCluster.indexOf(known);
+        if (shard >= index.getNumberOfShards()) {
+            return false;
+        }
+        History history = cluster.history(index.getUuid());
         ShardBulk bulk = ShardBulk.newBuilder()
-                .setShard(cluster.shard(shard))
+                .setShard(ShardKey.id(index, shard))
                 .setWaitForActiveShards(time.chance(30) ? -1 : time.draw(2))
-                .addAllOperations(Stream.generate(() -> operation(shard))
+                .addAllOperations(Stream.generate(() -> operation(index, shard))
                         .limit(1 + time.draw(3))
                         .toList())
                 .build();
@@ -92,7 +97,7 @@ final class SimulatedClients {
                 .setRefresh(refresh)
                 .setTimeoutMillis(time.chance(200) ? 1000 : 12_000)
                 .build();
-        ShardBulkResult answer = known.primary(cluster.index().getUuid(), shard)
+        ShardBulkResult answer = known.primary(index.getUuid(), shard)
                 .flatMap(primary ->
                         call(known, primary, node -> node.bulk(request).getShards(0)))
                 .orElse(ShardBulkResult.getDefaultInstance());
@@ -101,20 +106,31 @@ final class SimulatedClients {
             if (!answer.getResults(i).hasFailure()) {
                 Write write = Write.of(shard, bulk.getOperations(i), answer.getResults(i));
                 history.acknowledge(write);
+                cluster.rebuilds.acknowledge(write, answer.getResults(i).getVersion());
                 if (bulk.getOperations(i).hasIfSeqNo()) {
                     history.comparedAndSet(bulk.getOperations(i), write);
                 }
                 if (refresh != RefreshPolicy.NONE && answer.getFailedCopies() == 0) {
-                    refreshed.merge(shard, write.seqNo(), Math::max);
+                    history.refreshed.merge(shard, write.seqNo(), Math::max);
                 }
             }
         }
         return answer.getResultsCount() > 0;
     }
 
-    private WriteOperation operation(int shard) {
+    boolean mayHaveDeleted(String id) {
+        return deleted.contains(id);
+    }
+
+    private WriteOperation operation(IndexMetadata index, int shard) {
+        History history = cluster.history(index.getUuid());
+        String prefix = time.chance(300) ? "hot" + time.draw(HOT_DOCUMENTS) : "id" + values;
         WriteOperation.Builder operation = WriteOperation.newBuilder()
-                .setId(time.chance(300) ? "hot" + time.draw(HOT_DOCUMENTS) : "id" + values)
+                .setId(IntStream.iterate(0, i -> i + 1)
+                        .mapToObj(i -> prefix + "-" + i)
+                        .filter(id -> DocumentRouter.shard(id, "", index) == shard)
+                        .findFirst()
+                        .orElseThrow())
                 .setSource(ByteString.copyFromUtf8("{\"n" + (time.chance(10) ? values : "") + "\":" + values++ + "}"));
         if (!history.acknowledged(shard).isEmpty() && time.chance(250)) {
             Write last = history.acknowledged(shard).lastEntry().getValue();
@@ -135,35 +151,21 @@ final class SimulatedClients {
      */
     boolean read(ShardRouting copy, boolean isRealtime, int writes) {
         int shard = copy.getShard();
+        History history = cluster.history();
         Map<String, Write> expected = new TreeMap<>();
         history
                 .acknowledged(shard)
-                .headMap(isRealtime ? Long.MAX_VALUE : refreshed.getOrDefault(shard, -1L), true)
+                .headMap(isRealtime ? Long.MAX_VALUE : history.refreshed.getOrDefault(shard, -1L), true)
                 .descendingMap()
                 .values()
                 .stream()
                 .limit(writes)
                 .forEach(write -> expected.putIfAbsent(write.id(), write));
-        GetRequest.Builder get = GetRequest.newBuilder().setRealtime(isRealtime);
-        // A get of one document would choose its thread by the real page cache.
-        Stream.concat(Stream.of("hot0", "hot1"), expected.keySet().stream())
-                .forEach(id -> get.addDocumentsBuilder().setId(id).setSource(true));
-        NodeGetRequest request = NodeGetRequest.newBuilder()
-                .addShards(NodeGetRequest.ShardGet.newBuilder()
-                        .setShard(cluster.shard(shard))
-                        .setRequest(get))
-                .build();
-        ShardResult answer = Optional.of(copy)
-                .filter(ShardCopies::isActive)
-                .flatMap(_ -> call(
-                        cluster.masters.state(), copy, node -> node.get(request).getResults(0)))
-                .orElse(null);
-        if (answer == null || answer.hasFailure() || !cluster.copies().contains(copy)) {
-            Simulation.note("not read", copy.getAllocationId(), answer);
+        List<GetResponse.Document> documents =
+                get(copy, isRealtime, expected.keySet()).orElse(null);
+        if (documents == null) {
             return false;
         }
-        List<GetResponse.Document> documents = Unchecked.call(() -> GetResponse.parseFrom(answer.getResponse()))
-                .getDocumentsList();
         for (GetResponse.Document document : documents) {
             Write write = expected.get(document.getId());
             Invariant.require(
@@ -186,6 +188,30 @@ final class SimulatedClients {
             }
         }
         return documents.stream().noneMatch(GetResponse.Document::hasFailure);
+    }
+
+    /** Empty if the copy does not answer, or has ended meanwhile. The answer may have further documents. */
+    Optional<List<GetResponse.Document>> get(ShardRouting copy, boolean isRealtime, Collection<String> ids) {
+        GetRequest.Builder get = GetRequest.newBuilder().setRealtime(isRealtime);
+        // A get of one document would choose its thread by the real page cache.
+        Stream.concat(Stream.of("hot0-0", "hot1-0"), ids.stream())
+                .forEach(id -> get.addDocumentsBuilder().setId(id).setSource(true));
+        NodeGetRequest request = NodeGetRequest.newBuilder()
+                .addShards(NodeGetRequest.ShardGet.newBuilder()
+                        .setShard(cluster.shard(copy.getShard()))
+                        .setRequest(get))
+                .build();
+        ShardResult answer = Optional.of(copy)
+                .filter(ShardCopies::isActive)
+                .flatMap(_ -> call(
+                        cluster.masters.state(), copy, node -> node.get(request).getResults(0)))
+                .orElse(null);
+        if (answer == null || answer.hasFailure() || !cluster.copies().contains(copy)) {
+            Simulation.note("not read", copy.getAllocationId(), answer);
+            return Optional.empty();
+        }
+        return Optional.of(Unchecked.call(() -> GetResponse.parseFrom(answer.getResponse()))
+                .getDocumentsList());
     }
 
     static <T> Optional<T> call(

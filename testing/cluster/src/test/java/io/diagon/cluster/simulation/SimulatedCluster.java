@@ -22,7 +22,9 @@ import io.diagon.settings.Setting;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -34,7 +36,7 @@ final class SimulatedCluster {
 
     final SimulatedMasters masters;
     final List<SimulatedNode> nodes = new ArrayList<>();
-    final History history = new History(this);
+    final SimulatedRebuilds rebuilds;
     final SimulatedClients clients = new SimulatedClients(this);
     final SimulatedFeed feed = new SimulatedFeed(this);
     final Faults faults = new Faults(this);
@@ -42,6 +44,8 @@ final class SimulatedCluster {
     private final Scheduler time = Scheduler.current();
     private final SimulatedProcess outside = SimulatedProcess.current();
     private final String subnet;
+    /** By the uuid of the index. */
+    private final Map<String, History> histories = new LinkedHashMap<>();
     /** Of the present incarnation. */
     private List<Invariant> invariants = List.of();
 
@@ -53,6 +57,16 @@ final class SimulatedCluster {
     SimulatedCluster(String subnet) {
         this.subnet = subnet;
         this.masters = new SimulatedMasters(this, subnet + 9);
+        this.rebuilds = new SimulatedRebuilds(this, subnet + 8);
+    }
+
+    History history(String uuid) {
+        return histories.computeIfAbsent(uuid, _ -> new History(this, uuid));
+    }
+
+    /** Of the present index. */
+    History history() {
+        return history(index().getUuid());
     }
 
     void start() {
@@ -121,6 +135,11 @@ final class SimulatedCluster {
         return !isRehearsal && !masters.state().indices().isEmpty();
     }
 
+    /** Whether a disk was full, or has failed a write of the retained log. */
+    boolean mayLackHistory() {
+        return nodes.stream().anyMatch(node -> node.disk.mayLackHistory);
+    }
+
     void addNode(boolean isSearchOnly) {
         if (nodes.size() < MAX_NODES) {
             nodes.add(new SimulatedNode(this, subnet + nodes.size(), isSearchOnly));
@@ -173,7 +192,7 @@ final class SimulatedCluster {
                                 && clients.read(copy, false, Integer.MAX_VALUE))
                 || !shards().allMatch(shard ->
                         index().getInSync(shard).getAllocationIdsCount() == index().getNumberOfReplicas() + 1));
-        shards().forEach(history::audit);
+        history().audit();
     }
 
     void committed(ClusterState before, ClusterState after) {
@@ -185,16 +204,20 @@ final class SimulatedCluster {
         }
         if (invariants.isEmpty() || !before.clusterUuid().equals(after.clusterUuid())) {
             // Restored masters forget the last changes, if no data node has heard of them.
-            invariants = List.of(
-                    new OnePrimaryPerTerm(), new PromotedOnlyFromInSync(), new NeverTwoCopiesOnANode(), history);
-            shards().forEach(history::audit);
+            invariants = List.of(new OnePrimaryPerTerm(), new PromotedOnlyFromInSync(), new NeverTwoCopiesOnANode());
+            histories.values().forEach(History::audit);
         } else {
             invariants.forEach(invariant -> invariant.committed(before, after));
+            histories.values().forEach(history -> history.committed(before, after));
+            rebuilds.committed(indexOf(before), index());
         }
         Simulation.current().bucket.requireRecordedBlobs(after);
         before.indexByUuid(index().getUuid())
                 .filter(old -> !old.getUploadsMap().equals(index().getUploadsMap()))
                 .ifPresent(_ -> faults.onUpload());
+        if (indexOf(before).getSplit().getPhase() != index().getSplit().getPhase()) {
+            faults.onRoutingChange();
+        }
         List<ShardRouting> earlier = before.shards(index().getUuid());
         for (ShardRouting copy : copies()) {
             if (!earlier.contains(copy)) {
@@ -205,7 +228,11 @@ final class SimulatedCluster {
     }
 
     IndexMetadata index() {
-        return masters.state().indices().getOrDefault(INDEX, IndexMetadata.getDefaultInstance());
+        return indexOf(masters.state());
+    }
+
+    static IndexMetadata indexOf(ClusterState state) {
+        return state.indices().getOrDefault(INDEX, IndexMetadata.getDefaultInstance());
     }
 
     List<ShardRouting> copies() {
@@ -250,6 +277,7 @@ final class SimulatedCluster {
                 index().getPrimaryTermsList(),
                 copies().stream().map(this::describe).toList(),
                 index().getInSyncList(),
-                index().getUploadsMap());
+                index().getUploadsMap(),
+                index().getSplit().getPhase());
     }
 }

@@ -5,6 +5,7 @@ import io.diagon.cluster.simulation.jvm.SimulatedProcess;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
+import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
@@ -85,6 +86,14 @@ final class SimulatedNetwork {
                 calls.add(call);
                 return call;
             }
+
+            @Override
+            public ConnectivityState getState(boolean connects) {
+                return ConnectivityState.READY;
+            }
+
+            @Override
+            public void notifyWhenStateChanged(ConnectivityState known, Runnable callback) {}
 
             @Override
             public ManagedChannel shutdown() {

@@ -60,6 +60,7 @@ final class Simulation {
     Optional<Throwable> run() throws IOException {
         Optional<Throwable> violation = time.run(this::scenario);
         clusters.forEach(cluster -> cluster.nodes.forEach(SimulatedNode::kill));
+        clusters.forEach(cluster -> cluster.rebuilds.kill());
         count("seconds", time.millis() / 1000);
         DurableFiles.deleteTree(directory);
         return violation;
@@ -81,7 +82,9 @@ final class Simulation {
 
         cluster.nodes.forEach(SimulatedNode::start);
         damage.requireRepairOrReport(cluster);
+        cluster.rebuilds.requireEnd();
         cluster.requireRecovery();
+        cluster.rebuilds.requireDocuments();
         cluster.feed.requireWholeLog();
         if (usesBucket && time.chance(200)) {
             mergeRemoteSegments(cluster);
@@ -89,10 +92,12 @@ final class Simulation {
         count(
                 "acknowledged writes",
                 cluster.shards()
-                        .map(shard -> cluster.history.acknowledged(shard).size())
+                        .map(shard -> cluster.history().acknowledged(shard).size())
                         .sum());
 
-        if (usesBucket && clusters.size() == 1 && time.chance(200)) {
+        // Restored masters end a rebuild before they own the bucket. The sweep does not know its blobs, and keeps them.
+        boolean hasUnknownBlobs = cluster.faults.hasRestored() && cluster.rebuilds.hasBegun();
+        if (usesBucket && clusters.size() == 1 && !hasUnknownBlobs && time.chance(200)) {
             requireSweep(cluster);
         }
     }

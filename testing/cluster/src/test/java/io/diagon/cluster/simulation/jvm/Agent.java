@@ -33,8 +33,8 @@ public final class Agent implements ClassFileTransformer {
             "java.util.concurrent.locks.AbstractQueuedSynchronizer",
             "java.util.concurrent.locks.AbstractQueuedLongSynchronizer");
 
-    private static final Pattern REWRITTEN =
-            Pattern.compile("io/diagon/(datanode|master|membership|storage|engine/PageCache).*|io/grpc/Deadline.*");
+    private static final Pattern REWRITTEN = Pattern.compile(
+            "io/diagon/(coordinator|datanode|master|membership|storage|engine/PageCache).*|io/grpc/Deadline.*");
 
     private final ClassFile files = ClassFile.of(ClassFile.ClassHierarchyResolverOption.of(
             ClassHierarchyResolver.ofResourceParsing(ClassLoader.getSystemClassLoader())

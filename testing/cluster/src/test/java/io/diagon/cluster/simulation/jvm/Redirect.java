@@ -45,6 +45,7 @@ record Redirect(String callers, Set<String> methods, String target) {
                     "ThreadPoolExecutor.submit",
                     "CompletableFuture.delayedExecutor",
                     "CompletableFuture.orTimeout",
+                    "CompletableFuture.completeOnTimeout",
                     "UUID.randomUUID",
                     "ThreadLocalRandom.nextInt"),
             of(

@@ -61,6 +61,14 @@ public final class ThreadHooks {
         return future;
     }
 
+    public static <T> CompletableFuture<T> completeOnTimeout(
+            CompletableFuture<T> future, T value, long timeout, TimeUnit unit) {
+        if (!future.isDone()) {
+            delayedExecutor(timeout, unit).execute(() -> future.complete(value));
+        }
+        return future;
+    }
+
     public static UUID randomUUID() {
         return new UUID(Scheduler.current().drawLong(), Scheduler.current().drawLong());
     }
