@@ -8,7 +8,6 @@ import io.diagon.protocol.lifecycle.Rebuild;
 import io.diagon.protocol.lifecycle.RebuildReport;
 import io.diagon.protocol.lifecycle.Replacement;
 import io.diagon.protocol.lifecycle.Split;
-import io.diagon.protocol.mapping.IndexMapping;
 import io.diagon.settings.IndexSettings;
 import java.util.List;
 import java.util.Optional;
@@ -58,11 +57,6 @@ public final class Replacements {
     public static Optional<IndexMetadata> rebuildTarget(ClusterState state, IndexMetadata source) {
         return runningRebuild(source)
                 .flatMap(_ -> state.indexByUuid(source.getSplit().getPartnerUuid()));
-    }
-
-    /** Only such an index can be rebuilt. */
-    public static boolean storesWholeSource(IndexMapping mapping) {
-        return (!mapping.hasSourceEnabled() || mapping.getSourceEnabled()) && !mapping.hasSourceFilter();
     }
 
     /** Whether a document is in the shard with the same number in both indices. */

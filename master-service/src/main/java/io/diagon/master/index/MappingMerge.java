@@ -9,6 +9,7 @@ import io.diagon.cluster.CanonicalFields;
 import io.diagon.error.SearchException;
 import io.diagon.index.FieldParameter;
 import io.diagon.index.FieldTypes;
+import io.diagon.index.StoredSource;
 import io.diagon.logging.LogValues;
 import io.diagon.memory.RequestScope;
 import io.diagon.protocol.mapping.FieldMapping;
@@ -51,7 +52,7 @@ public final class MappingMerge {
     /** They decide what is stored of a document, and where. So they are the same for all documents of an index. */
     private static final List<RootParameter> FIXED = List.of(
             new RootParameter("_doc", "enabled", root -> !root.hasEnabled() || root.getEnabled()),
-            new RootParameter("_source", "enabled", root -> !root.hasSourceEnabled() || root.getSourceEnabled()),
+            new RootParameter("_source", "enabled", StoredSource::isEnabled),
             new RootParameter(
                     "_source",
                     "includes",

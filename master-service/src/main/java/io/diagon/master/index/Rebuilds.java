@@ -13,6 +13,7 @@ import io.diagon.cluster.Uploads;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.index.FieldTypes;
+import io.diagon.index.StoredSource;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.changes.ShardPosition;
 import io.diagon.protocol.cluster.IndexDefinition;
@@ -103,7 +104,7 @@ public final class Rebuilds {
 
     private static void requireRebuildable(IndexMetadata source, IndexMapping next) {
         IndexMapping mapping = source.getMapping();
-        if (!Replacements.storesWholeSource(mapping)) {
+        if (!StoredSource.isWhole(mapping)) {
             throw invalid("a rebuild would lose the values that [_source] lacks, index [" + source.getName() + "]");
         }
         if (source.getState() == IndexMetadata.State.CLOSED || source.hasRecoverySource()) {
@@ -260,7 +261,7 @@ public final class Rebuilds {
     /** A semantic field has its embeddings in the source. */
     private static boolean changesSources(Rebuild rebuild, IndexMapping next) {
         return !rebuild.getPipeline().isEmpty()
-                || !Replacements.storesWholeSource(next)
+                || !StoredSource.isWhole(next)
                 || (rebuild.getChangedFieldsCount() > 0
                         && FieldTypes.occursIn(FieldType.SEMANTIC, next.getPropertiesList()));
     }

@@ -74,8 +74,9 @@ final class ChangePages {
     ChangeCursor locate(ShardRead start) {
         while (true) {
             ClusterState state = watcher.current();
-            List<FeedPosition> indices =
-                    resolve(state).stream().map(FeedPosition::atStart).toList();
+            List<FeedPosition> indices = resolve(state, access.renewed()).stream()
+                    .map(FeedPosition::atStart)
+                    .toList();
             List<ShardRead> reads = indices.stream()
                     .flatMap(FeedPosition::reads)
                     .map(read -> start.toBuilder().setShard(read.getShard()).build())
@@ -121,8 +122,7 @@ final class ChangePages {
     }
 
     /** The log has whole documents, and no query runs on it. So neither a role nor an alias may hide a part. */
-    private List<IndexMetadata> resolve(ClusterState state) {
-        Access present = access.renewed();
+    private List<IndexMetadata> resolve(ClusterState state, Access present) {
         present.checkExpression(state, expression);
         List<IndexMetadata> indices = new ArrayList<>();
         for (ResolvedIndex each : IndexResolver.resolve(present.view(state), expression, IndexOptions.SEARCH)) {
@@ -147,7 +147,8 @@ final class ChangePages {
         Map<String, IndexCursor> known = new LinkedHashMap<>();
         cursor.getIndicesList().forEach(index -> known.put(index.getName(), index));
         List<FeedPosition> indices = new ArrayList<>();
-        for (IndexMetadata index : resolve(state)) {
+        Access present = access.renewed();
+        for (IndexMetadata index : resolve(state, present)) {
             IndexCursor own = known.remove(index.getName());
             indices.add(own == null ? FeedPosition.atStart(index) : FeedPosition.of(own, index, state));
         }
@@ -158,7 +159,7 @@ final class ChangePages {
             if (index != null
                     && FeedPosition.isContinued(own, index)
                     && (index.getState() == IndexMetadata.State.CLOSED
-                            || !access.renewed().view(state).indices().containsKey(name))) {
+                            || !present.view(state).indices().containsKey(name))) {
                 next.addIndices(own);
             } else {
                 deleted.add(name);

@@ -18,6 +18,7 @@ import io.diagon.dsl.json.Json;
 import io.diagon.dsl.json.JsonMembers;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.error.SearchException;
+import io.diagon.index.StoredSource;
 import io.diagon.protocol.changes.Change;
 import io.diagon.protocol.changes.ChangeCursor;
 import io.diagon.protocol.changes.ShardRead;
@@ -130,10 +131,10 @@ final class ChangesEndpoint implements RestEndpoint {
     /** The log has the whole source, also of an index that stores only a part. */
     private static ChangePages.Part asStored(ChangePages.Part part) {
         IndexMapping mapping = part.index().getMapping();
-        boolean isDisabled = mapping.hasSourceEnabled() && !mapping.getSourceEnabled();
-        if (!isDisabled && !mapping.hasSourceFilter()) {
+        if (StoredSource.isWhole(mapping)) {
             return part;
         }
+        boolean isDisabled = !StoredSource.isEnabled(mapping);
         SourceFiltering filter = new SourceFiltering(mapping.getSourceFilter());
         return new ChangePages.Part(
                 part.index(),

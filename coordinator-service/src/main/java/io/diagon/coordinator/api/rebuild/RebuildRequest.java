@@ -8,6 +8,7 @@ import io.diagon.cluster.Replacements;
 import io.diagon.coordinator.core.index.SettingsParser;
 import io.diagon.dsl.json.Json;
 import io.diagon.index.FieldTypes;
+import io.diagon.index.StoredSource;
 import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.RebuildCommand;
@@ -112,7 +113,7 @@ record RebuildRequest(Json mappings, AnalysisSettings analysis, Rebuild rebuild)
                 }
             });
         });
-        if (!Replacements.storesWholeSource(target.getMapping())) {
+        if (!StoredSource.isWhole(target.getMapping())) {
             warnings.add("the values that [_source] leaves out are lost, and no later rebuild is possible");
         }
         return warnings;

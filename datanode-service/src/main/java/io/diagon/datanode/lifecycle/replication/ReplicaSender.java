@@ -165,7 +165,9 @@ final class ReplicaSender implements Runnable {
             List<LogRecord> records =
                     isSearchOnly ? List.of() : group.shard().maintenance().guarded(() -> read(cursor, from));
             AppendOperations.Builder header = AppendOperations.newBuilder();
-            retained.range().filter(_ -> !isSearchOnly).ifPresent(header::setRetained);
+            if (!isSearchOnly) {
+                retained.range().ifPresent(header::setRetained);
+            }
             List<LogRecord> missing = retained.nextPart();
             AppendOperations state = header.setGlobalCheckpoint(group.globalCheckpoint())
                     .setInSync(sent.getInSync()

@@ -8,6 +8,7 @@ import static io.diagon.dsl.json.JsonMembers.writeTexts;
 import com.google.protobuf.ByteString;
 import io.diagon.dsl.json.RawJson;
 import io.diagon.index.FieldTypes;
+import io.diagon.index.StoredSource;
 import io.diagon.protocol.common.Value;
 import io.diagon.protocol.mapping.Dynamic;
 import io.diagon.protocol.mapping.DynamicTemplate;
@@ -60,7 +61,7 @@ public final class MappingWriter {
         mapping.getOtherParametersMap().forEach(this::raw);
         flag("disable_objects", mapping.getDisableObjects(), true);
         flag("enabled", mapping.hasEnabled() && !mapping.getEnabled(), false);
-        boolean withoutSource = mapping.hasSourceEnabled() && !mapping.getSourceEnabled();
+        boolean withoutSource = !StoredSource.isEnabled(mapping);
         if (withoutSource || mapping.hasSourceFilter()) {
             json.writeObjectPropertyStart("_source");
             flag("enabled", withoutSource, false);

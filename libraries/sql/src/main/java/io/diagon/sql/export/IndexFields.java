@@ -1,6 +1,7 @@
 package io.diagon.sql.export;
 
 import io.diagon.dsl.FieldCatalog;
+import io.diagon.index.StoredSource;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.Dynamic;
 import io.diagon.protocol.mapping.FieldMapping;
@@ -63,7 +64,7 @@ final class IndexFields {
     }
 
     boolean hasSource() {
-        return !mapping.hasSourceEnabled() || mapping.getSourceEnabled();
+        return StoredSource.isEnabled(mapping);
     }
 
     /** Whether documents may be older than the mapping of the field, so that only their sources have its values. */

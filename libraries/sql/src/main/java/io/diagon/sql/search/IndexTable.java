@@ -7,6 +7,7 @@ import io.diagon.cluster.FeatureLevels;
 import io.diagon.dsl.FieldCatalog;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.SearchException;
+import io.diagon.index.StoredSource;
 import io.diagon.index.Wildcards;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.mapping.FieldMapping;
@@ -144,7 +145,7 @@ public final class IndexTable extends RelOptAbstractTable {
         Predicate<String> covers =
                 pattern -> Wildcards.matches(pattern, path) || Wildcards.matches(pattern + ".*", path);
         List<String> includes = mapping.getSourceFilter().getIncludesList();
-        return (!mapping.hasSourceEnabled() || mapping.getSourceEnabled())
+        return StoredSource.isEnabled(mapping)
                 && mapping.getSourceFilter().getExcludesList().stream().noneMatch(covers)
                 && (includes.isEmpty()
                         || includes.stream().anyMatch(covers.or(pattern -> pattern.startsWith(path + "."))));
