@@ -12,19 +12,19 @@ x-settings: &settings
 services:
   master:
     <<: *node
-    image: diagon-master:1.0.0
+    image: diagon-master:1.1.0
     mem_limit: 768m
     environment: {<<: *settings, DIAGON_NODE_HOST: master}
     volumes: ["master:/var/lib/diagon"]
   data-node:
     <<: *node
-    image: diagon-datanode:1.0.0
+    image: diagon-datanode:1.1.0
     depends_on: [master]
     environment: {<<: *settings, DIAGON_NODE_HOST: data-node, DIAGON_PATH_REPO: /var/lib/diagon/repositories}
     volumes: ["data:/var/lib/diagon"]
   coordinator:
     <<: *node
-    image: diagon-coordinator:1.0.0
+    image: diagon-coordinator:1.1.0
     depends_on: [data-node]
     environment: {<<: *settings, DIAGON_NODE_HOST: coordinator, DIAGON_MASTERHTTP: "http://master:9300"}
     ports: ["127.0.0.1:9200:9200"]

@@ -4,7 +4,7 @@
 
   <groupId>io.diagon</groupId>
   <artifactId>diagon-parent</artifactId>
-  <version>1.0.0</version>
+  <version>1.1.0</version>
   <packaging>pom</packaging>
   <name>Diagon Search</name>
   <description>A distributed search engine with the REST API of OpenSearch</description>

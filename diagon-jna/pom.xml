@@ -5,7 +5,7 @@
   <parent>
     <groupId>io.diagon</groupId>
     <artifactId>diagon-parent</artifactId>
-    <version>1.0.0</version>
+    <version>1.1.0</version>
   </parent>
   <artifactId>diagon-jna</artifactId>
   <name>Diagon Search: engine</name>

@@ -17,7 +17,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 spec:
   podSelector:
     matchLabels:
@@ -53,7 +53,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 spec:
   podSelector:
     matchLabels:
@@ -88,7 +88,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 spec:
   podSelector:
     matchLabels:
@@ -122,7 +122,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 automountServiceAccountToken: false
 ---
 apiVersion: v1
@@ -135,7 +135,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 automountServiceAccountToken: false
 ---
 apiVersion: v1
@@ -148,7 +148,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 automountServiceAccountToken: false
 ---
 apiVersion: v1
@@ -161,7 +161,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 automountServiceAccountToken: false
 ---
 apiVersion: v1
@@ -174,7 +174,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 data:
   application.yaml: |
     diagon:
@@ -210,7 +210,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 data:
   application.yaml: |
     diagon:
@@ -259,7 +259,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/node-group: default
 data:
   application.yaml: |
@@ -299,7 +299,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 data:
   application.yaml: |
     {}
@@ -314,7 +314,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 data:
   certificates.sh: |
     #!/bin/bash
@@ -455,7 +455,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -472,7 +472,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -497,7 +497,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -514,7 +514,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 rules:
   - apiGroups: [""]
     resources: [secrets]
@@ -535,7 +535,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -555,7 +555,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -575,7 +575,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -595,7 +595,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -615,7 +615,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 spec:
   type: ClusterIP
   selector:
@@ -640,7 +640,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/metrics: "true"
 spec:
   clusterIP: None
@@ -664,7 +664,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/metrics: "true"
 spec:
   clusterIP: None
@@ -693,7 +693,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/metrics: "true"
 spec:
   clusterIP: None
@@ -726,7 +726,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 spec:
   replicas: 1
   revisionHistoryLimit: 5
@@ -786,7 +786,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: coordinator
-          image: "diagon-coordinator:1.0.0"
+          image: "diagon-coordinator:1.1.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -892,7 +892,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/node-group: default
 spec:
   serviceName: diagon-data-headless
@@ -954,7 +954,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: data-node
-          image: "diagon-datanode:1.0.0"
+          image: "diagon-datanode:1.1.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1068,7 +1068,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 spec:
   serviceName: diagon-master-headless
   replicas: 1
@@ -1127,7 +1127,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: master
-          image: "diagon-master:1.0.0"
+          image: "diagon-master:1.1.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1231,7 +1231,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 spec:
   backoffLimit: 1
   ttlSecondsAfterFinished: 600
@@ -1242,7 +1242,7 @@ spec:
         app.kubernetes.io/instance: diagon
         app.kubernetes.io/name: diagon
         app.kubernetes.io/part-of: diagon
-        app.kubernetes.io/version: 1.0.0
+        app.kubernetes.io/version: 1.1.0
     spec:
       restartPolicy: Never
       serviceAccountName: diagon-secrets
@@ -1259,7 +1259,7 @@ spec:
       containers:
         - name: secrets
           # The coordinator's image has curl and openssl.
-          image: "diagon-coordinator:1.0.0"
+          image: "diagon-coordinator:1.1.0"
           imagePullPolicy: IfNotPresent
           command: [bash, /scripts/secrets.sh]
           env:

@@ -17,7 +17,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 spec:
   podSelector:
     matchLabels:
@@ -53,7 +53,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 spec:
   podSelector:
     matchLabels:
@@ -88,7 +88,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 spec:
   podSelector:
     matchLabels:
@@ -122,7 +122,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 spec:
   maxUnavailable: 1
   selector:
@@ -141,7 +141,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 spec:
   maxUnavailable: 1
   selector:
@@ -160,7 +160,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 spec:
   maxUnavailable: 1
   selector:
@@ -179,7 +179,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 automountServiceAccountToken: false
 ---
 apiVersion: v1
@@ -192,7 +192,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 automountServiceAccountToken: false
 ---
 apiVersion: v1
@@ -205,7 +205,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 automountServiceAccountToken: false
 ---
 apiVersion: v1
@@ -218,7 +218,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 automountServiceAccountToken: false
 ---
 apiVersion: v1
@@ -231,7 +231,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 data:
   application.yaml: |
     diagon:
@@ -269,7 +269,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 data:
   application.yaml: |
     diagon:
@@ -318,7 +318,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/node-group: default
 data:
   application.yaml: |
@@ -358,7 +358,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 data:
   application.yaml: |
     {}
@@ -373,7 +373,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 data:
   certificates.sh: |
     #!/bin/bash
@@ -514,7 +514,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -531,7 +531,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -556,7 +556,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -573,7 +573,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 rules:
   - apiGroups: [""]
     resources: [secrets]
@@ -594,7 +594,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -614,7 +614,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -634,7 +634,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -654,7 +654,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -674,7 +674,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 spec:
   type: ClusterIP
   selector:
@@ -699,7 +699,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/metrics: "true"
 spec:
   clusterIP: None
@@ -723,7 +723,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/metrics: "true"
 spec:
   clusterIP: None
@@ -752,7 +752,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/metrics: "true"
 spec:
   clusterIP: None
@@ -785,7 +785,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 spec:
   replicas: 2
   revisionHistoryLimit: 5
@@ -845,7 +845,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: coordinator
-          image: "diagon-coordinator:1.0.0"
+          image: "diagon-coordinator:1.1.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -951,7 +951,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/node-group: default
 spec:
   serviceName: diagon-data-headless
@@ -1013,7 +1013,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: data-node
-          image: "diagon-datanode:1.0.0"
+          image: "diagon-datanode:1.1.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1127,7 +1127,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 spec:
   serviceName: diagon-master-headless
   replicas: 3
@@ -1186,7 +1186,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: master
-          image: "diagon-master:1.0.0"
+          image: "diagon-master:1.1.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1290,7 +1290,7 @@ metadata:
     app.kubernetes.io/instance: diagon
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
 spec:
   backoffLimit: 1
   ttlSecondsAfterFinished: 600
@@ -1301,7 +1301,7 @@ spec:
         app.kubernetes.io/instance: diagon
         app.kubernetes.io/name: diagon
         app.kubernetes.io/part-of: diagon
-        app.kubernetes.io/version: 1.0.0
+        app.kubernetes.io/version: 1.1.0
     spec:
       restartPolicy: Never
       serviceAccountName: diagon-secrets
@@ -1318,7 +1318,7 @@ spec:
       containers:
         - name: secrets
           # The coordinator's image has curl and openssl.
-          image: "diagon-coordinator:1.0.0"
+          image: "diagon-coordinator:1.1.0"
           imagePullPolicy: IfNotPresent
           command: [bash, /scripts/secrets.sh]
           env:

@@ -5,7 +5,7 @@
 
   <groupId>io.diagon</groupId>
   <artifactId>diagon-spark</artifactId>
-  <version>1.0.0</version>
+  <version>1.1.0</version>
   <name>Diagon Search: the connector for Apache Spark</name>
 
   <properties>

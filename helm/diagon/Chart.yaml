@@ -2,8 +2,8 @@ apiVersion: v2
 name: diagon
 description: Diagon Search, a distributed search engine with the REST API of OpenSearch
 type: application
-version: 1.0.0
-appVersion: "1.0.0"
+version: 1.1.0
+appVersion: "1.1.0"
 kubeVersion: ">=1.20.0-0"
 keywords:
   - search

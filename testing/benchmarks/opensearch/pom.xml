@@ -5,7 +5,7 @@
 
   <groupId>io.diagon</groupId>
   <artifactId>opensearch-peer</artifactId>
-  <version>1.0.0</version>
+  <version>1.1.0</version>
   <packaging>pom</packaging>
   <name>Diagon Search: OpenSearch, to measure beside</name>
 

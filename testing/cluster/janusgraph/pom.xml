@@ -5,7 +5,7 @@
 
   <groupId>io.diagon</groupId>
   <artifactId>janusgraph-tests</artifactId>
-  <version>1.0.0</version>
+  <version>1.1.0</version>
   <name>Diagon Search: contract tests of JanusGraph</name>
 
   <properties>

@@ -5,7 +5,7 @@
 
   <groupId>io.diagon</groupId>
   <artifactId>spring-ai-tests</artifactId>
-  <version>1.0.0</version>
+  <version>1.1.0</version>
   <name>Diagon Search: contract tests of Spring AI</name>
 
   <properties>

@@ -11,8 +11,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   podSelector:
     matchLabels:
@@ -50,8 +50,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   podSelector:
     matchLabels:
@@ -88,8 +88,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   podSelector:
     matchLabels:
@@ -125,8 +125,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   podSelector:
     matchLabels:
@@ -162,8 +162,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   maxUnavailable: 1
   selector:
@@ -184,8 +184,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   maxUnavailable: 1
   unhealthyPodEvictionPolicy: AlwaysAllow
@@ -207,8 +207,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   maxUnavailable: 1
   selector:
@@ -229,8 +229,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   maxUnavailable: 1
   unhealthyPodEvictionPolicy: AlwaysAllow
@@ -252,8 +252,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 automountServiceAccountToken: false
 ---
 # Source: diagon/templates/access.yaml
@@ -268,8 +268,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 automountServiceAccountToken: false
 ---
 # Source: diagon/templates/access.yaml
@@ -284,8 +284,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 automountServiceAccountToken: false
 ---
 # Source: diagon/templates/secrets-job.yaml
@@ -300,8 +300,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
   annotations:
     was/hook: pre-install,pre-upgrade
     was/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -319,8 +319,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 data:
   application.yaml: |
     diagon:
@@ -368,8 +368,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 data:
   application.yaml: |
     diagon:
@@ -424,9 +424,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/node-group: default
-    helm.sh/chart: diagon-1.0.0
+    helm.sh/chart: diagon-1.1.0
 data:
   application.yaml: |
     diagon:
@@ -468,8 +468,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 data:
   application.yaml: |
     {}
@@ -486,8 +486,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 data:
   application.yaml: |
     diagon:
@@ -532,8 +532,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
   annotations:
     was/hook: pre-install,pre-upgrade
     was/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -680,8 +680,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 data:
   smoke-test.sh: |
     #!/bin/bash
@@ -768,8 +768,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -788,8 +788,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -816,8 +816,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -836,8 +836,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
   annotations:
     was/hook: pre-install,pre-upgrade
     was/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -863,8 +863,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -886,8 +886,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -909,8 +909,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -932,8 +932,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
   annotations:
     was/hook: pre-install,pre-upgrade
     was/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -958,8 +958,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   type: ClusterIP
   selector:
@@ -986,9 +986,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/metrics: "true"
-    helm.sh/chart: diagon-1.0.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   clusterIP: None
   selector:
@@ -1013,9 +1013,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/metrics: "true"
-    helm.sh/chart: diagon-1.0.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   clusterIP: None
   selector:
@@ -1045,9 +1045,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/metrics: "true"
-    helm.sh/chart: diagon-1.0.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -1081,9 +1081,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/metrics: "true"
-    helm.sh/chart: diagon-1.0.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   clusterIP: None
   selector:
@@ -1108,8 +1108,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
   annotations:
     was/hook: test
     was/hook-delete-policy: before-hook-creation
@@ -1128,7 +1128,7 @@ spec:
   containers:
     - name: test
       # The coordinator's image has curl, and the Kubernetes nodes can pull it.
-      image: "diagon-coordinator:1.0.0"
+      image: "diagon-coordinator:1.1.0"
       imagePullPolicy: IfNotPresent
       command: [bash, /test/smoke-test.sh]
       env:
@@ -1174,8 +1174,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   replicas: 2
   revisionHistoryLimit: 5
@@ -1235,7 +1235,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: coordinator
-          image: "diagon-coordinator:1.0.0"
+          image: "diagon-coordinator:1.1.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1343,8 +1343,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   revisionHistoryLimit: 5
   minReadySeconds: 10
@@ -1403,7 +1403,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: search-node
-          image: "diagon-datanode:1.0.0"
+          image: "diagon-datanode:1.1.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1510,8 +1510,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   scaleTargetRef:
     apiVersion: apps/v1
@@ -1539,9 +1539,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/node-group: default
-    helm.sh/chart: diagon-1.0.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   serviceName: search-diagon-data-headless
   replicas: 3
@@ -1602,7 +1602,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: data-node
-          image: "diagon-datanode:1.0.0"
+          image: "diagon-datanode:1.1.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1724,8 +1724,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   serviceName: search-diagon-master-headless
   replicas: 3
@@ -1784,7 +1784,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: master
-          image: "diagon-master:1.0.0"
+          image: "diagon-master:1.1.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1893,8 +1893,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
   annotations:
     was/hook: pre-install,pre-upgrade
     was/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -1910,8 +1910,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: diagon
         app.kubernetes.io/part-of: diagon
-        app.kubernetes.io/version: 1.0.0
-        helm.sh/chart: diagon-1.0.0
+        app.kubernetes.io/version: 1.1.0
+        helm.sh/chart: diagon-1.1.0
     spec:
       restartPolicy: Never
       serviceAccountName: search-diagon-secrets
@@ -1928,7 +1928,7 @@ spec:
       containers:
         - name: secrets
           # The coordinator's image has curl and openssl.
-          image: "diagon-coordinator:1.0.0"
+          image: "diagon-coordinator:1.1.0"
           imagePullPolicy: IfNotPresent
           command: [bash, /scripts/secrets.sh]
           env:
@@ -1986,8 +1986,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   namespaceSelector:
     matchNames:

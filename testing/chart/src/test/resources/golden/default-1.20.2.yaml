@@ -11,8 +11,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   podSelector:
     matchLabels:
@@ -50,8 +50,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   podSelector:
     matchLabels:
@@ -88,8 +88,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   podSelector:
     matchLabels:
@@ -125,8 +125,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   maxUnavailable: 1
   selector:
@@ -147,8 +147,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   maxUnavailable: 1
   selector:
@@ -169,8 +169,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   maxUnavailable: 1
   selector:
@@ -191,8 +191,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 automountServiceAccountToken: false
 ---
 # Source: diagon/templates/access.yaml
@@ -207,8 +207,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 automountServiceAccountToken: false
 ---
 # Source: diagon/templates/access.yaml
@@ -223,8 +223,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 automountServiceAccountToken: false
 ---
 # Source: diagon/templates/secrets-job.yaml
@@ -239,8 +239,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
   annotations:
     was/hook: pre-install,pre-upgrade
     was/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -258,8 +258,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 data:
   application.yaml: |
     diagon:
@@ -299,8 +299,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 data:
   application.yaml: |
     diagon:
@@ -351,9 +351,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/node-group: default
-    helm.sh/chart: diagon-1.0.0
+    helm.sh/chart: diagon-1.1.0
 data:
   application.yaml: |
     diagon:
@@ -394,8 +394,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 data:
   application.yaml: |
     {}
@@ -412,8 +412,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
   annotations:
     was/hook: pre-install,pre-upgrade
     was/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -560,8 +560,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 data:
   smoke-test.sh: |
     #!/bin/bash
@@ -648,8 +648,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -668,8 +668,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -696,8 +696,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -716,8 +716,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
   annotations:
     was/hook: pre-install,pre-upgrade
     was/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -743,8 +743,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -766,8 +766,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -789,8 +789,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -812,8 +812,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
   annotations:
     was/hook: pre-install,pre-upgrade
     was/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -838,8 +838,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   type: ClusterIP
   selector:
@@ -866,9 +866,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/metrics: "true"
-    helm.sh/chart: diagon-1.0.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   clusterIP: None
   selector:
@@ -893,9 +893,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/metrics: "true"
-    helm.sh/chart: diagon-1.0.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   clusterIP: None
   selector:
@@ -925,9 +925,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/metrics: "true"
-    helm.sh/chart: diagon-1.0.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -961,8 +961,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
   annotations:
     was/hook: test
     was/hook-delete-policy: before-hook-creation
@@ -981,7 +981,7 @@ spec:
   containers:
     - name: test
       # The coordinator's image has curl, and the Kubernetes nodes can pull it.
-      image: "diagon-coordinator:1.0.0"
+      image: "diagon-coordinator:1.1.0"
       imagePullPolicy: IfNotPresent
       command: [bash, /test/smoke-test.sh]
       env:
@@ -1027,8 +1027,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   replicas: 2
   revisionHistoryLimit: 5
@@ -1088,7 +1088,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: coordinator
-          image: "diagon-coordinator:1.0.0"
+          image: "diagon-coordinator:1.1.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1196,9 +1196,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/node-group: default
-    helm.sh/chart: diagon-1.0.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   serviceName: search-diagon-data-headless
   replicas: 3
@@ -1258,7 +1258,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: data-node
-          image: "diagon-datanode:1.0.0"
+          image: "diagon-datanode:1.1.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1372,8 +1372,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   serviceName: search-diagon-master-headless
   replicas: 3
@@ -1431,7 +1431,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: master
-          image: "diagon-master:1.0.0"
+          image: "diagon-master:1.1.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1537,8 +1537,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
   annotations:
     was/hook: pre-install,pre-upgrade
     was/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -1554,8 +1554,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: diagon
         app.kubernetes.io/part-of: diagon
-        app.kubernetes.io/version: 1.0.0
-        helm.sh/chart: diagon-1.0.0
+        app.kubernetes.io/version: 1.1.0
+        helm.sh/chart: diagon-1.1.0
     spec:
       restartPolicy: Never
       serviceAccountName: search-diagon-secrets
@@ -1572,7 +1572,7 @@ spec:
       containers:
         - name: secrets
           # The coordinator's image has curl and openssl.
-          image: "diagon-coordinator:1.0.0"
+          image: "diagon-coordinator:1.1.0"
           imagePullPolicy: IfNotPresent
           command: [bash, /scripts/secrets.sh]
           env:

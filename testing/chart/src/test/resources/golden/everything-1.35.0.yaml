@@ -9,8 +9,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
 value: 1000100
 globalDefault: false
@@ -26,8 +26,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
 value: 1000000
 globalDefault: false
@@ -45,8 +45,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -110,8 +110,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -178,8 +178,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -241,8 +241,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -266,8 +266,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -292,8 +292,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -317,8 +317,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -336,8 +336,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -356,8 +356,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -375,8 +375,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -403,8 +403,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -456,8 +456,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -521,9 +521,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/node-group: default
-    helm.sh/chart: diagon-1.0.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -572,9 +572,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/node-group: hot
-    helm.sh/chart: diagon-1.0.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -627,8 +627,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -657,8 +657,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
     grafana_dashboard: "1"
   annotations:
@@ -678,8 +678,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -726,8 +726,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -876,8 +876,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -966,8 +966,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
 rules:
   - apiGroups: [""]
@@ -985,8 +985,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
 roleRef:
   apiGroup: rbac.authorization.k8s.io
@@ -1009,8 +1009,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -1032,8 +1032,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -1063,8 +1063,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -1086,8 +1086,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -1115,8 +1115,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -1141,8 +1141,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -1167,8 +1167,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -1193,8 +1193,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -1221,8 +1221,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     lb: internal
@@ -1259,9 +1259,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/metrics: "true"
-    helm.sh/chart: diagon-1.0.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -1289,9 +1289,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/metrics: "true"
-    helm.sh/chart: diagon-1.0.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -1324,9 +1324,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/metrics: "true"
-    helm.sh/chart: diagon-1.0.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     a: b
@@ -1364,8 +1364,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -1392,8 +1392,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     a: b
@@ -1472,8 +1472,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -1673,8 +1673,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -1693,8 +1693,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: search
         app.kubernetes.io/part-of: diagon
-        app.kubernetes.io/version: 1.0.0
-        helm.sh/chart: diagon-1.0.0
+        app.kubernetes.io/version: 1.1.0
+        helm.sh/chart: diagon-1.1.0
         team: search
       annotations:
         checksum/config: 8a63f3314c886322e1cfd4c510ab30a7f3e586c021c980fb5c6876dfa0749031
@@ -1826,8 +1826,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -1867,9 +1867,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/node-group: default
-    helm.sh/chart: diagon-1.0.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -2102,9 +2102,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/node-group: hot
-    helm.sh/chart: diagon-1.0.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -2337,8 +2337,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -2543,8 +2543,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -2562,8 +2562,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: search
         app.kubernetes.io/part-of: diagon
-        app.kubernetes.io/version: 1.0.0
-        helm.sh/chart: diagon-1.0.0
+        app.kubernetes.io/version: 1.1.0
+        helm.sh/chart: diagon-1.1.0
         team: search
       annotations:
         linkerd.io/inject: disabled
@@ -2643,8 +2643,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     nginx.ingress.kubernetes.io/backend-protocol: HTTPS
@@ -2698,8 +2698,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -2724,8 +2724,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -2751,8 +2751,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -2781,8 +2781,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -2810,8 +2810,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -2838,8 +2838,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
 spec:
   allowCrossNamespaceImport: true
@@ -2861,8 +2861,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -2890,8 +2890,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -2923,8 +2923,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -2942,8 +2942,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
   annotations:
     owner: search@example.com
@@ -2962,8 +2962,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: search
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
     team: search
     release: prometheus
 spec:

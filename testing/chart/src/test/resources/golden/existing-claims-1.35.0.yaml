@@ -11,8 +11,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   podSelector:
     matchLabels:
@@ -50,8 +50,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   podSelector:
     matchLabels:
@@ -88,8 +88,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   podSelector:
     matchLabels:
@@ -125,8 +125,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   maxUnavailable: 1
   unhealthyPodEvictionPolicy: AlwaysAllow
@@ -148,8 +148,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   maxUnavailable: 1
   selector:
@@ -170,8 +170,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 automountServiceAccountToken: false
 ---
 # Source: diagon/templates/access.yaml
@@ -186,8 +186,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 automountServiceAccountToken: false
 ---
 # Source: diagon/templates/access.yaml
@@ -202,8 +202,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 automountServiceAccountToken: false
 ---
 # Source: diagon/templates/config.yaml
@@ -218,8 +218,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 data:
   application.yaml: |
     diagon:
@@ -257,8 +257,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 data:
   application.yaml: |
     diagon:
@@ -314,9 +314,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/node-group: default
-    helm.sh/chart: diagon-1.0.0
+    helm.sh/chart: diagon-1.1.0
 data:
   application.yaml: |
     diagon:
@@ -358,9 +358,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/node-group: second
-    helm.sh/chart: diagon-1.0.0
+    helm.sh/chart: diagon-1.1.0
 data:
   application.yaml: |
     diagon:
@@ -402,8 +402,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 data:
   application.yaml: |
     {}
@@ -421,8 +421,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 data:
   smoke-test.sh: |
     #!/bin/bash
@@ -509,8 +509,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -529,8 +529,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -557,8 +557,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -577,8 +577,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -600,8 +600,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -623,8 +623,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -646,8 +646,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   type: ClusterIP
   selector:
@@ -674,9 +674,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/metrics: "true"
-    helm.sh/chart: diagon-1.0.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   clusterIP: None
   selector:
@@ -701,9 +701,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/metrics: "true"
-    helm.sh/chart: diagon-1.0.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   clusterIP: None
   selector:
@@ -733,9 +733,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/metrics: "true"
-    helm.sh/chart: diagon-1.0.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -769,8 +769,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
   annotations:
     was/hook: test
     was/hook-delete-policy: before-hook-creation
@@ -789,7 +789,7 @@ spec:
   containers:
     - name: test
       # The coordinator's image has curl, and the Kubernetes nodes can pull it.
-      image: "diagon-coordinator:1.0.0"
+      image: "diagon-coordinator:1.1.0"
       imagePullPolicy: IfNotPresent
       command: [bash, /test/smoke-test.sh]
       env:
@@ -835,8 +835,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   replicas: 2
   revisionHistoryLimit: 5
@@ -896,7 +896,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: coordinator
-          image: "diagon-coordinator:1.0.0"
+          image: "diagon-coordinator:1.1.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1010,9 +1010,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/node-group: default
-    helm.sh/chart: diagon-1.0.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   serviceName: search-diagon-data-headless
   replicas: 1
@@ -1073,7 +1073,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: data-node
-          image: "diagon-datanode:1.0.0"
+          image: "diagon-datanode:1.1.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1183,9 +1183,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/node-group: second
-    helm.sh/chart: diagon-1.0.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   serviceName: search-diagon-data-headless
   replicas: 1
@@ -1246,7 +1246,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: data-node
-          image: "diagon-datanode:1.0.0"
+          image: "diagon-datanode:1.1.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1356,8 +1356,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   serviceName: search-diagon-master-headless
   replicas: 1
@@ -1416,7 +1416,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: master
-          image: "diagon-master:1.0.0"
+          image: "diagon-master:1.1.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false

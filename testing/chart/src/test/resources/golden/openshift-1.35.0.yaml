@@ -11,8 +11,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   podSelector:
     matchLabels:
@@ -50,8 +50,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   podSelector:
     matchLabels:
@@ -88,8 +88,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   podSelector:
     matchLabels:
@@ -125,8 +125,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   maxUnavailable: 1
   selector:
@@ -147,8 +147,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   maxUnavailable: 1
   unhealthyPodEvictionPolicy: AlwaysAllow
@@ -170,8 +170,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   maxUnavailable: 1
   selector:
@@ -192,8 +192,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 automountServiceAccountToken: false
 ---
 # Source: diagon/templates/access.yaml
@@ -208,8 +208,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 automountServiceAccountToken: false
 ---
 # Source: diagon/templates/access.yaml
@@ -224,8 +224,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 automountServiceAccountToken: false
 ---
 # Source: diagon/templates/secrets-job.yaml
@@ -240,8 +240,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
   annotations:
     was/hook: pre-install,pre-upgrade
     was/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -259,8 +259,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 data:
   application.yaml: |
     diagon:
@@ -300,8 +300,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 data:
   application.yaml: |
     diagon:
@@ -352,9 +352,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/node-group: default
-    helm.sh/chart: diagon-1.0.0
+    helm.sh/chart: diagon-1.1.0
 data:
   application.yaml: |
     diagon:
@@ -395,8 +395,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 data:
   application.yaml: |
     {}
@@ -413,8 +413,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
   annotations:
     was/hook: pre-install,pre-upgrade
     was/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -561,8 +561,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 data:
   smoke-test.sh: |
     #!/bin/bash
@@ -649,8 +649,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -669,8 +669,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -697,8 +697,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 rules:
   - apiGroups: [""]
     resources: [configmaps]
@@ -717,8 +717,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
   annotations:
     was/hook: pre-install,pre-upgrade
     was/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -744,8 +744,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -767,8 +767,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -790,8 +790,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
@@ -813,8 +813,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
   annotations:
     was/hook: pre-install,pre-upgrade
     was/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -839,8 +839,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   type: NodePort
   selector:
@@ -867,9 +867,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/metrics: "true"
-    helm.sh/chart: diagon-1.0.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   clusterIP: None
   selector:
@@ -894,9 +894,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/metrics: "true"
-    helm.sh/chart: diagon-1.0.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   clusterIP: None
   selector:
@@ -926,9 +926,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/metrics: "true"
-    helm.sh/chart: diagon-1.0.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   clusterIP: None
   publishNotReadyAddresses: true
@@ -962,8 +962,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
   annotations:
     was/hook: test
     was/hook-delete-policy: before-hook-creation
@@ -978,7 +978,7 @@ spec:
   containers:
     - name: test
       # The coordinator's image has curl, and the Kubernetes nodes can pull it.
-      image: "diagon-coordinator:1.0.0"
+      image: "diagon-coordinator:1.1.0"
       imagePullPolicy: IfNotPresent
       command: [bash, /test/smoke-test.sh]
       env:
@@ -1024,8 +1024,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   replicas: 2
   revisionHistoryLimit: 5
@@ -1081,7 +1081,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: coordinator
-          image: "diagon-coordinator:1.0.0"
+          image: "diagon-coordinator:1.1.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1189,9 +1189,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
+    app.kubernetes.io/version: 1.1.0
     diagon.io/node-group: default
-    helm.sh/chart: diagon-1.0.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   serviceName: search-diagon-data-headless
   replicas: 3
@@ -1248,7 +1248,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: data-node
-          image: "diagon-datanode:1.0.0"
+          image: "diagon-datanode:1.1.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1367,8 +1367,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
 spec:
   serviceName: search-diagon-master-headless
   replicas: 3
@@ -1423,7 +1423,7 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
       containers:
         - name: master
-          image: "diagon-master:1.0.0"
+          image: "diagon-master:1.1.0"
           imagePullPolicy: IfNotPresent
           securityContext:
             allowPrivilegeEscalation: false
@@ -1532,8 +1532,8 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     app.kubernetes.io/name: diagon
     app.kubernetes.io/part-of: diagon
-    app.kubernetes.io/version: 1.0.0
-    helm.sh/chart: diagon-1.0.0
+    app.kubernetes.io/version: 1.1.0
+    helm.sh/chart: diagon-1.1.0
   annotations:
     was/hook: pre-install,pre-upgrade
     was/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -1549,8 +1549,8 @@ spec:
         app.kubernetes.io/managed-by: Helm
         app.kubernetes.io/name: diagon
         app.kubernetes.io/part-of: diagon
-        app.kubernetes.io/version: 1.0.0
-        helm.sh/chart: diagon-1.0.0
+        app.kubernetes.io/version: 1.1.0
+        helm.sh/chart: diagon-1.1.0
     spec:
       restartPolicy: Never
       serviceAccountName: search-diagon-secrets
@@ -1563,7 +1563,7 @@ spec:
       containers:
         - name: secrets
           # The coordinator's image has curl and openssl.
-          image: "diagon-coordinator:1.0.0"
+          image: "diagon-coordinator:1.1.0"
           imagePullPolicy: IfNotPresent
           command: [bash, /scripts/secrets.sh]
           env:

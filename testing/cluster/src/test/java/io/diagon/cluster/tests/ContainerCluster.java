@@ -2,6 +2,7 @@ package io.diagon.cluster.tests;
 
 import com.github.dockerjava.api.DockerClient;
 import com.github.dockerjava.api.model.ContainerNetwork;
+import io.diagon.cluster.BuildVersion;
 import io.diagon.testing.RestClient;
 import java.time.Duration;
 import java.util.HashMap;
@@ -18,7 +19,7 @@ import org.testcontainers.containers.wait.strategy.Wait;
  * without security.
  */
 final class ContainerCluster implements AutoCloseable {
-    private static final String TAG = System.getProperty("diagon.images.tag", "1.0.0");
+    private static final String TAG = System.getProperty("diagon.images.tag", BuildVersion.CURRENT);
     private static final int HTTP = 9200;
     /** The same JVM options as in {@link LocalCluster}. */
     private static final String JVM_OPTIONS = "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC";
