@@ -19,6 +19,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.ratis.grpc.GrpcTlsConfig;
+import org.apache.ratis.proto.RaftProtos.ReplicationLevel;
 import org.apache.ratis.proto.RaftProtos.ServerRpcProto;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
@@ -47,6 +48,8 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
     private static final int SNAPSHOT_EVERY = 1000;
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
+    /** While a master is down, the other followers learn of each commit this much later. */
+    private static final Duration SLOW_FOLLOWER = Duration.ofMillis(50);
 
     /**
      * @param host the address to listen on
@@ -209,12 +212,11 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
     /** Waits until this master has applied all that was committed before the call, by Raft's ReadIndex. */
     private boolean awaitCommitted() throws InterruptedException {
         try {
-            RaftClientReply reply = ratis.server()
-                    .submitClientRequestAsync(request(RaftClientRequest.readRequestType(), Message.EMPTY))
-                    .get(READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            RaftClientReply reply =
+                    ask(RaftClientRequest.readRequestType()).get(READ_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
             // A single master answers even before it has replayed its log.
             return reply.isSuccess() && (leads() || members().size() > 1);
-        } catch (IOException | ExecutionException | TimeoutException noMajority) {
+        } catch (ExecutionException | TimeoutException noMajority) {
             return false;
         }
     }
@@ -274,12 +276,34 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
             if (!reply.isSuccess()) {
                 throw notMaster();
             }
+            announceCommit(reply.getLogIndex());
         } catch (TimeoutException late) {
             throw new SearchException(
                     ErrorCode.PROCESS_CLUSTER_EVENT_TIMEOUT, "no majority of masters within [" + timeout + "]", late);
         } catch (IOException | ExecutionException failure) {
             throw new SearchException(
                     ErrorCode.NOT_MASTER, "change was not replicated [" + failure.getMessage() + "]", failure);
+        }
+    }
+
+    /**
+     * Coordinators also watch followers, which learn of a commit from the next message of the leader. Its periodic
+     * heartbeat may take half an election timeout. A read makes Ratis send one at once, but only once for each commit,
+     * and it helps only the followers that have stored the entry.
+     */
+    private void announceCommit(long index) {
+        var _ = ask(RaftClientRequest.watchRequestType(index, ReplicationLevel.ALL))
+                .orTimeout(SLOW_FOLLOWER.toMillis(), TimeUnit.MILLISECONDS)
+                .handleAsync((_, _) -> ask(RaftClientRequest.readRequestType()), Thread::startVirtualThread);
+    }
+
+    private CompletableFuture<RaftClientReply> ask(RaftClientRequest.Type type) {
+        try {
+            return ratis.server()
+                    .submitClientRequestAsync(request(type, Message.EMPTY))
+                    .copy();
+        } catch (IOException stopped) {
+            return CompletableFuture.failedFuture(stopped);
         }
     }
 

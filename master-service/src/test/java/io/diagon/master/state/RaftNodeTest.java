@@ -291,6 +291,24 @@ class RaftNodeTest {
         }
     }
 
+    /** With one change for each periodic heartbeat, these would take four minutes. */
+    @Test
+    void followersLearnOfACommitAtOnce() throws Exception {
+        List<String> peers = peers(3);
+        for (int i = 0; i < 3; i++) {
+            start("m" + i, peers, 1000, NO_ELECTION_BUT_THE_FIRST);
+        }
+        RaftNode leader = leader(running);
+        await(() -> {
+            int nodes = leader.stateMachine().current().nodes().size();
+            if (running.stream()
+                    .allMatch(node -> node.stateMachine().current().nodes().size() == nodes)) {
+                join(leader, "n" + nodes);
+            }
+            return nodes == 100;
+        });
+    }
+
     @Test
     void aStoppingLeaderTransfersLeadershipWithoutLosingCommands() throws Exception {
         List<String> peers = peers(3);
