@@ -5,12 +5,17 @@ last_release() {
   last_tag=$(app_version "$LAST_RELEASE")
   last_values=(--set remoteStore.enabled=true --set remoteStore.repository.type=fs --set remoteStore.existingClaim=bucket
     --set snapshots.enabled=true --set snapshots.name=remote-store --set 'snapshots.policy.schedule=* * * * *')
-  steps=0
+  steps=0 acknowledged=0
   check "$last_tag with security, a bucket, idle shards, policies and snapshots" install_last_release
-  check "helm upgrade from $last_tag to $tag, no request failed" under_load lu strict upgrade_last_release
-  check "helm rollback to $last_tag, no request failed" under_load lr strict roll_back_to_last_release
-  check "upgraded again and finished, no request failed" under_load lf strict finish_last_release
-  check "a snapshot of $last_tag restored, and its index rebuilt, no request failed" under_load lb strict use_new_features
+  check "helm upgrade from $last_tag to $tag, no request failed" counting lu upgrade_last_release
+  check "helm rollback to $last_tag, no request failed" counting lr roll_back_to_last_release
+  check "upgraded again and finished, no request failed" counting lf finish_last_release
+  check "a snapshot of $last_tag restored, and its index rebuilt, no request failed" counting lb use_new_features
+}
+
+counting() { # PREFIX COMMAND: runs it under load, and then counts the documents of all steps
+  under_load "$1" strict "$2" && acknowledged=$((acknowledged + $(grep -oP '\d+(?= documents acknowledged)' "$work/load"))) &&
+    call POST /load/_refresh >/dev/null && expect '/load/_count?q=text:document' ".count == $acknowledged"
 }
 
 install_last_release() {
