@@ -1,6 +1,7 @@
 package io.diagon.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.ByteString;
 import io.diagon.error.ErrorCode;
@@ -13,6 +14,8 @@ import io.diagon.protocol.write.WriteOperation;
 import io.diagon.protocol.write.WriteOrigin;
 import io.diagon.protocol.write.WriteResult;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -74,6 +77,45 @@ class TombstoneTest {
 
         assertThat(ErrorCode.of(refused.getFailure().getCode())).isEqualTo(ErrorCode.VERSION_CONFLICT);
         assertThat(taken.getOutcome()).isEqualTo(WriteResult.Outcome.CREATED);
+    }
+
+    @Test
+    void aForcedVersionReplacesAHigherOne() {
+        long now = System.currentTimeMillis();
+        primary(delete("x").setVersion(10).setVersionType(VersionType.EXTERNAL), now);
+        assertThat(Stream.of(
+                                index("x").setVersion(5),
+                                index("x").setVersion(5),
+                                delete("x").setVersion(2))
+                        .map(operation -> primary(operation.setVersionType(VersionType.FORCED), now)))
+                .extracting(WriteResult::getOutcome, WriteResult::getVersion)
+                .containsExactly(
+                        tuple(WriteResult.Outcome.CREATED, 5L),
+                        tuple(WriteResult.Outcome.UPDATED, 5L),
+                        tuple(WriteResult.Outcome.DELETED, 2L));
+    }
+
+    @Test
+    void theListOfTombstonesHasThoseWhoseVersionsCount() {
+        long now = System.currentTimeMillis();
+        Stream.of("first", "second", "a", "twice").forEach(id -> primary(delete(id), now));
+        primary(delete("expired"), LONG_AGO);
+        primary(index("live"), now);
+        Stream.of("b", "twice", "late").forEach(id -> primary(delete(id), now));
+        GetRequest.Tombstones.Builder wanted = GetRequest.Tombstones.newBuilder()
+                .setFirstSeqNo(2)
+                .setLastSeqNo(7)
+                .setNowMillis(now)
+                .setGcDeletesMillis(60_000);
+
+        assertThat(tombstones(wanted.setSize(10))).containsExactly("a 1", "twice 1", "b 1", "twice 2");
+        assertThat(tombstones(wanted.setSize(2))).containsExactly("a 1", "twice 1");
+    }
+
+    private List<String> tombstones(GetRequest.Tombstones.Builder wanted) {
+        return engine.get(GetRequest.newBuilder().setTombstones(wanted).build()).getDocumentsList().stream()
+                .map(each -> each.getId() + " " + each.getVersion())
+                .toList();
     }
 
     private static WriteOperation.Builder index(String id) {

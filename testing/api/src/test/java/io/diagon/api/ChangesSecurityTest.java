@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.diagon.testing.Poll;
 import java.util.List;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /** {@code _changes}, {@code _tail} and {@code _rebuild} show a user only the data that a search shows. */
@@ -38,8 +39,11 @@ class ChangesSecurityTest extends SecureClusterTest {
             assertThat(user.send("GET", "/*/_changes?since=" + ofAdmin, "").body())
                     .doesNotContain("team");
         }
-        assertThat(limited.getFirst().ok("POST", "/*/_tail?since=" + tail, "").findValues("_source"))
-                .hasToString("[{\"team\":\"sales\"}]");
+        Supplier<?> hits = () ->
+                limited.getFirst().ok("POST", "/*/_tail?since=" + tail, "").findValues("_source");
+        assertThat(hits.get()).hasToString("[{\"team\":\"sales\"}]");
+        ADMIN.ok("POST", "/staff/_rebuild", "{}");
+        assertThat(hits.get()).as("of the old index").hasToString("[{\"team\":\"sales\"}]");
     }
 
     @Test

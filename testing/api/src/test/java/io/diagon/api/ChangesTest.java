@@ -2,6 +2,10 @@ package io.diagon.api;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.util.concurrent.Uninterruptibles;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.diagon.coordinator.core.changes.Polling;
+import io.diagon.protocol.changes.ChangeCursor;
 import io.diagon.testing.ClusterContents;
 import io.diagon.testing.FeedReader;
 import io.diagon.testing.Poll;
@@ -10,9 +14,14 @@ import io.diagon.testing.RestClient;
 import io.diagon.testing.Suite;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
@@ -178,6 +187,32 @@ class ChangesTest extends SharedClusterTest {
             {"op":"index","_index":"orders","_id":"7","_routing":"r","_version":1,"_seq_no":0,"_primary_term":1,\
             "_source":{"a":1}}""");
         assertRefused("/some/_changes", 400, "filter");
+    }
+
+    @Test
+    void aCoordinatorLetsOnlySoManyReadersWait() {
+        create("orders", "");
+        String path = "/orders/_changes?wait=60s&since="
+                + rest.get("/orders/_changes").path("cursor").asString();
+        BlockingQueue<Integer> statuses = new LinkedBlockingQueue<>();
+        try (ExecutorService readers = Executors.newVirtualThreadPerTaskExecutor()) {
+            IntStream.range(0, 300)
+                    .forEach(_ -> readers.execute(
+                            () -> statuses.add(rest.send("GET", path, "").status())));
+            assertThat(Uninterruptibles.takeUninterruptibly(statuses)).isEqualTo(429);
+            write("orders", 1);
+        }
+        assertThat(statuses).contains(200).isSubsetOf(200, 429);
+    }
+
+    @Test
+    void aCursorFromANewerClusterStateIsNotMisread() throws InvalidProtocolBufferException {
+        create("orders", "");
+        ChangeCursor.Builder cursor = ChangeCursor.parseFrom(Base64.getUrlDecoder()
+                        .decode(rest.get("/orders/_changes").path("cursor").asString()))
+                .toBuilder();
+        cursor.getStateBuilder().setVersion(cursor.getState().getVersion() + 1000);
+        assertRefused("/orders/_changes?since=" + Polling.encode(cursor.build().toByteString()), 503, "newer than");
     }
 
     @Test

@@ -60,6 +60,13 @@ class RebuildTest extends SharedClusterTest {
                 .collect(Collectors.toMap(each -> each.getKey().substring(index.length()), Map.Entry::getValue));
     }
 
+    private static Map<String, JsonNode> scores(String index, String search) {
+        return rest.post("/" + index + "/_search?size=500", search)
+                .at("/hits/hits")
+                .valueStream()
+                .collect(Collectors.toMap(hit -> hit.path("_id").asString(), hit -> hit.path("_score")));
+    }
+
     private static JsonNode status(String index) {
         return rest.get("/" + index + "/_rebuild").at("/rebuilds/0");
     }
@@ -101,10 +108,10 @@ class RebuildTest extends SharedClusterTest {
                 assertThat(documents("live")).isEqualTo(documents("fresh"));
                 assertThat(rest.get("/live/_mapping").path("live"))
                         .isEqualTo(rest.get("/fresh/_mapping").path("fresh"));
+                rest.post("/live,fresh/_forcemerge?max_num_segments=1", "");
+                rest.post("/live,fresh/_refresh", "");
                 for (String search : SEARCHES) {
-                    assertThat(rest.post("/live/_search?size=500", search).findValuesAsString("_id"))
-                            .containsExactlyInAnyOrderElementsOf(
-                                    rest.post("/fresh/_search?size=500", search).findValuesAsString("_id"));
+                    assertThat(scores("live", search)).as(search).isEqualTo(scores("fresh", search));
                 }
                 rest.ok("DELETE", "/fresh", "");
             }

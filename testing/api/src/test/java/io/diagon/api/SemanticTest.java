@@ -87,6 +87,16 @@ class SemanticTest extends SharedClusterTest {
     }
 
     @Test
+    void aRebuildEmbedsATextFieldOnce() throws Exception {
+        create("rebuilt", "{\"plot\": {\"type\": \"text\"}}", plot(SHARK), plot(COOK));
+        send("POST", "/rebuilt/_rebuild", "{\"mappings\": {\"properties\": {\"plot\": {\"type\": \"semantic\"}}}}");
+        long chunks = statistic("embedded_chunks");
+        send("POST", "/rebuilt/_rebuild", "{\"settings\": {\"number_of_shards\": 2}}");
+        assertThat(statistic("embedded_chunks")).isEqualTo(chunks);
+        assertThat(best("rebuilt", "plot", "cooking rodent")).isEqualTo("1");
+    }
+
+    @Test
     void anUpsertThatCreatesItsIndexIsEmbedded() throws Exception {
         send("PUT", "/_index_template/new", """
             {"index_patterns": ["new"], "template": {"mappings": {"properties": {"plot": {"type": "semantic"}}}}}""");

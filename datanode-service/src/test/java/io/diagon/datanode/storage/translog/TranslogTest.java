@@ -236,6 +236,8 @@ class TranslogTest {
         assertThat(file(2)).exists();
         assertThat(log.stats().operations()).isEqualTo(5);
         assertThat(replayed(open(), 4)).containsExactly(5L, 6L, 7L);
+        log.trim(5, 0, 2);
+        assertThat(file(2)).as("the retained log has not seen it").exists();
         log.trim(5, 0, Long.MAX_VALUE);
         assertThat(file(2)).doesNotExist();
         assertThat(log.stats().uncommittedOperations()).isEqualTo(2);

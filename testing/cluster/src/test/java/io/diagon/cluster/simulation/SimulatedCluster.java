@@ -278,6 +278,9 @@ final class SimulatedCluster {
                 copies().stream().map(this::describe).toList(),
                 index().getInSyncList(),
                 index().getUploadsMap(),
-                index().getSplit().getPhase());
+                index().getSplit().getPhase(),
+                masters.state().shards(index().getSplit().getPartnerUuid()).stream()
+                        .map(this::describe)
+                        .toList());
     }
 }
