@@ -15,6 +15,7 @@ import io.diagon.settings.IndexSettings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -179,6 +180,18 @@ final class Faults {
                     .orElseThrow();
             outside.spawn(0, () -> operate(Kind.CANCEL, primary, node));
         }
+        return millis;
+    }
+
+    /** Returns the delay of a batch of a rebuild. A new coordinator overtakes it, with newer writes. */
+    int onCopy() {
+        if (!isActive || !time.chance(aimedInThousand)) {
+            return 0;
+        }
+        int millis = time.draw(6000);
+        Simulation.count("late copies", 1);
+        outside.after(0, () -> cluster.rebuilds.replaceCoordinator(millis));
+        IntStream.range(0, 5).forEach(_ -> outside.spawn(time.draw(500), cluster.clients::writeAndRead));
         return millis;
     }
 

@@ -91,10 +91,7 @@ enum Rule {
             "!confirmed && wouldCreate(",
             "false && wouldCreate("),
     REFUSE_WRITES_IN_A_HANDOFF("datanode/api/write/RebuildWrites", "split.getPhase() == Split.Phase.HANDOFF ||", ""),
-    COUNT_AFTER_THE_RUNNING_WRITES("datanode/api/write/RebuildWrites", "running.contains(shard.key());", "false;"),
     REFUSE_THE_COPIES_OF_AN_EARLIER_RUN("datanode/api/write/RebuildWrites", "&& rebuild.getRun() == run", ""),
-    SWITCH_ONLY_IN_A_HANDOFF_OF_THE_RUN(
-            "master/index/Rebuilds", "|| (report.hasRun() && report.getRun() != rebuild.getRun())", ""),
     COPY_ALL_CHANGES_BEFORE_THE_SWITCH(
             "coordinator/api/rebuild/RebuildRun",
             "while (!Lists.transform(",

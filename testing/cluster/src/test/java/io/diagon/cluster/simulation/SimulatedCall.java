@@ -4,6 +4,7 @@ import com.google.common.util.concurrent.MoreExecutors;
 import io.diagon.cluster.simulation.jvm.Scheduler;
 import io.diagon.cluster.simulation.jvm.SimulatedProcess;
 import io.diagon.protocol.cluster.ClusterCommand;
+import io.diagon.protocol.node.NodeBulkRequest;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -91,7 +92,13 @@ final class SimulatedCall<Q, R> extends ClientCall<Q, R> {
             if (!hasEnded) {
                 hasEnded = isLast;
                 try {
-                    receiver.execute(message);
+                    receiver.execute(() -> {
+                        try {
+                            message.run();
+                        } catch (RejectedExecutionException stopping) {
+                            disconnect();
+                        }
+                    });
                 } catch (RejectedExecutionException stopping) {
                     hasEnded = true;
                 }
@@ -134,6 +141,9 @@ final class SimulatedCall<Q, R> extends ClientCall<Q, R> {
     public void sendMessage(Q message) {
         if (message instanceof ClusterCommand && client instanceof SimulatedNode.NodeProcess sender) {
             requests.lastArrival = time.millis() + sender.node().cluster.faults.onCommand(sender.node());
+        }
+        if (message instanceof NodeBulkRequest && client instanceof SimulatedCoordinator sender) {
+            requests.lastArrival = Math.max(requests.lastArrival, time.millis() + sender.cluster.faults.onCopy());
         }
         requests.send(
                 () -> {

@@ -31,13 +31,16 @@ final class SimulatedCoordinator extends SimulatedProcess {
     private static final NodeClient.CallLimits LIMITS = new NodeClient.CallLimits(
             Duration.ofSeconds(10), Duration.ofSeconds(1), 512, 10_000, 5000, 5000, 100, Duration.ofSeconds(2));
 
+    final SimulatedCluster cluster;
+
     private final Scheduler time = Scheduler.current();
     private final SimulatedNetwork network = Simulation.current().network;
     private final SimulatedMasters masters;
 
-    SimulatedCoordinator(SimulatedMasters masters, String host) {
+    SimulatedCoordinator(SimulatedCluster cluster, String host) {
         super(host);
-        this.masters = masters;
+        this.cluster = cluster;
+        this.masters = cluster.masters;
         spawn(0, this::run);
     }
 

@@ -44,23 +44,38 @@ final class SimulatedRebuilds {
         return Replacements.runningRebuild(cluster.index()).isPresent();
     }
 
+    /** Starts a rebuild, or lets the running one switch. */
     void start() {
+        if (isRunning()) {
+            if (time.chance(300)) {
+                allowSwitch();
+            }
+            return;
+        }
         if (!hasBegun()) {
-            coordinators.add(new SimulatedCoordinator(cluster.masters, host));
+            coordinators.add(new SimulatedCoordinator(cluster, host));
         }
         String body = """
-                {"settings": {"number_of_shards": %d}, "mappings": {"properties": {"n": {"type": "keyword"}}}}""";
+                {"settings": {"number_of_shards": %d}, "mappings": {"properties": {"n": {"type": "keyword"}}},
+                 "switch": "%s"}""";
         cluster.execute(command -> command.mergeFrom(RebuildRuns.command(
                 cluster.index(),
-                body.formatted(1 + time.draw(3)),
+                body.formatted(1 + time.draw(3), time.pick(List.of("auto", "manual"))),
                 time.pick(List.of(10.0, 50.0, Double.POSITIVE_INFINITY)))));
+    }
+
+    private void allowSwitch() {
+        cluster.execute(command -> command.getReportRebuildBuilder()
+                .setSourceUuid(cluster.index().getUuid())
+                .setTargetUuid(cluster.index().getSplit().getPartnerUuid())
+                .setAllowSwitch(true));
     }
 
     /** Replaces the coordinator. The old one may go on for a while, as after a pause. Must run as an event. */
     void replaceCoordinator(long millis) {
         if (hasBegun()) {
             SimulatedCoordinator old = coordinators.getLast();
-            coordinators.add(new SimulatedCoordinator(cluster.masters, host));
+            coordinators.add(new SimulatedCoordinator(cluster, host));
             old.pause(time.draw(1 + (int) millis / 2));
             SimulatedProcess.current().after(time.chance(500) ? 0 : millis, old::kill);
         }
@@ -95,6 +110,7 @@ final class SimulatedRebuilds {
                     time.millis() < end,
                     "the rebuild does not end",
                     cluster.index().getSplit());
+            allowSwitch();
             cluster.execute(command -> command.getRerouteBuilder().setRetryFailed(true));
             if (Simulation.current().usesBucket && time.chance(200)) {
                 cluster.takeOver();
