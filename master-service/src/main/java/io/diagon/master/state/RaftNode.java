@@ -294,7 +294,8 @@ public final class RaftNode implements ReplicatedLog, AutoCloseable {
     private void announceCommit(long index) {
         var _ = ask(RaftClientRequest.watchRequestType(index, ReplicationLevel.ALL))
                 .orTimeout(SLOW_FOLLOWER.toMillis(), TimeUnit.MILLISECONDS)
-                .handleAsync((_, _) -> ask(RaftClientRequest.readRequestType()), Thread::startVirtualThread);
+                .handle((_, _) -> index)
+                .thenComposeAsync(_ -> ask(RaftClientRequest.readRequestType()), Thread::startVirtualThread);
     }
 
     private CompletableFuture<RaftClientReply> ask(RaftClientRequest.Type type) {
