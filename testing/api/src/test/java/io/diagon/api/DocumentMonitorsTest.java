@@ -34,7 +34,11 @@ class DocumentMonitorsTest extends SharedClusterTest {
     }
 
     private static String create(String indices, List<String> queries, String triggers) {
-        String all = IntStream.range(0, queries.size())
+        return create(indices, queries, 0, queries.size(), triggers);
+    }
+
+    private static String create(String indices, List<String> queries, int from, int to, String triggers) {
+        String all = IntStream.range(from, to)
                 .mapToObj(n -> """
                     {"id": "q%d", "name": "name%1$d", "query": "%s", "tags":
                       ["tag%d"]}""".formatted(n, queries.get(n), n % 2))
@@ -71,7 +75,9 @@ class DocumentMonitorsTest extends SharedClusterTest {
             queries.add("(n:[%d TO %d] AND text:(w%d* OR %s)) OR n:none"
                     .formatted(low, low + 30, random.nextInt(30), "a OR ".repeat(10) + "b"));
         }
-        create("logs", queries, "");
+        for (int from = 0; from < queries.size(); from += 250) {
+            create("logs", queries, from, Math.min(from + 250, queries.size()), "");
+        }
         log(2000);
         rest.post("/logs-1/_split", "{\"settings\": {\"number_of_shards\": 4}}");
         log(200);

@@ -284,6 +284,7 @@ public enum IndexState {
         List<Refusal> refusals = new ArrayList<>();
         if (restartsNodes()) {
             refusals.add(Refusal.ofReaders("reference/failure-behaviour.md"));
+            refusals.add(Refusal.OF_EXPORT);
         }
         if (isCarried && (traits.contains(Trait.IDLES) || this == WOKEN)) {
             refusals.add(Refusal.OF_CURSOR); // the retention has passed

@@ -13,6 +13,9 @@ record Refusal(Set<Promise> promises, String text, String page) {
     static final Refusal OF_CURSOR =
             new Refusal(Set.of(Promise.CHANGES), "cursor_expired_exception", "guides/changes.md");
 
+    static final Refusal OF_EXPORT =
+            new Refusal(Set.of(Promise.EXPORT), "search_context_missing_exception", "reference/export.md");
+
     static Refusal ofReaders(String page) {
         return new Refusal(Set.of(Promise.SCROLL, Promise.POINT_IN_TIME), "search_context_missing_exception", page);
     }
