@@ -48,6 +48,8 @@
               <generateModelTests>false</generateModelTests>
               <generateApiDocumentation>false</generateApiDocumentation>
               <generateModelDocumentation>false</generateModelDocumentation>
+              <!-- Its getter would override Object.wait. -->
+              <parameterNameMappings>wait=waitTime</parameterNameMappings>
               <configOptions>
                 <containerDefaultToNull>true</containerDefaultToNull>
                 <openApiNullable>false</openApiNullable>
