@@ -99,9 +99,9 @@ auto leniently(bool lenient, F&& make) -> decltype(make()) {
     return make();
   } catch (const Error& error) {
     using enum ErrorCode;
-    constexpr std::array kOfUnsuitableValue{kIllegalArgument, kParsing,      kMapperParsing, kQueryShard,
-                                            kIllegalState,    kNumberFormat, kParse,         kUnsupportedOperation,
-                                            kJsonParse};
+    constexpr std::array kOfUnsuitableValue{kIllegalArgument, kParsing,         kMapperParsing, kQueryShard,
+                                            kIllegalState,    kNumberFormat,    kParse,         kUnsupportedOperation,
+                                            kJsonParse,       kInvalidIndexName};
     if (!lenient || std::ranges::count(kOfUnsuitableValue, error.code()) == 0) throw;
     return match_none_weight();
   }
