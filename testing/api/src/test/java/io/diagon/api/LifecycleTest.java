@@ -119,8 +119,15 @@ class LifecycleTest extends SharedClusterTest {
         assertThat(send("GET", "/_data_stream/logs/_stats", ""))
                 .contains("\"backing_indices\":2", "\"maximum_timestamp\":1800000000000");
         assertThatThrownBy(() -> send("DELETE", "/.ds-logs-000002", "")).hasMessageContaining("write index");
+        assertBadRequest("PUT", "/.ds-logs-*/_block/write", "", "write indices [.ds-logs-000002]");
+        send("POST", "/.ds-logs-000001/_close", "");
+        send("POST", "/logs/_open?wait_for_active_shards=1", "");
+        assertThat(json("GET", "/logs/_count", "").get("count").asInt()).isEqualTo(2);
         send("DELETE", "/.ds-logs-000001", "");
         send("DELETE", "/_data_stream/logs", "");
+        assertThat(rest.send("GET", "/_cluster/health/logs?timeout=1ms&ignore_unavailable=false", "")
+                        .text())
+                .contains("\"status\":\"red\",\"timed_out\":true");
         assertThatThrownBy(() -> send("GET", "/.ds-logs-000002", "")).hasMessageContaining("404");
     }
 

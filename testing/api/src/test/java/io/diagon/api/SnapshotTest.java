@@ -258,6 +258,8 @@ class SnapshotTest extends SharedClusterTest {
         assertThatThrownBy(() -> restore("replaced", "s", "replaced", ""))
                 .hasMessageContaining("snapshot_restore_exception");
         send("POST", "/replaced/_close", "");
+        assertThat(send("PUT", "/_snapshot/replaced/closed?wait_for_completion=true", "{\"indices\": \"replaced\"}"))
+                .contains("\"indices\":[\"replaced\"]", "SUCCESS");
         restore("replaced", "s", "replaced", "");
         assertThat(contents("replaced")).isEqualTo(before);
     }

@@ -12,6 +12,7 @@ import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
 import io.diagon.coordinator.core.cluster.MasterClient;
 import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.coordinator.core.index.IndexResolver;
+import io.diagon.coordinator.core.index.ResolvedIndex;
 import io.diagon.coordinator.http.IndexParameters;
 import io.diagon.coordinator.http.Parameter;
 import io.diagon.coordinator.http.ParameterSet;
@@ -131,7 +132,9 @@ final class HealthEndpoint implements RestEndpoint {
         if (!state.known()) {
             throw new SearchException(ErrorCode.MASTER_NOT_DISCOVERED, "cluster manager not discovered");
         }
-        ClusterHealth health = health(state, request);
+        ClusterHealth health = reached.isEmpty() && request.hasVariable("index") && !namesExist(state, request)
+                ? healthOfMissingName(state, request)
+                : health(state, request);
         return RestResponse.object(reached.isPresent() ? 200 : 408, json -> {
             write(state, health, queue, reached.isEmpty(), request.get(LEVEL, "cluster"), json);
             if (listsZones) {
@@ -156,6 +159,16 @@ final class HealthEndpoint implements RestEndpoint {
         boolean namesIndices = request.hasVariable("index") || listsIndices(request.get(LEVEL, "cluster"));
         return ClusterHealth.of(
                 state, IndexParameters.resolve(namesIndices ? request.view(state) : state, request, LENIENT));
+    }
+
+    /** A missing name is red, also with {@code ignore_unavailable=false}. The counts are those of the other names. */
+    private static ClusterHealth healthOfMissingName(ClusterState state, RestRequest request) {
+        ClusterHealth found = ClusterHealth.of(
+                state,
+                IndexResolver.resolve(request.view(state), request.variable("index"), LENIENT.lenientIf(true)).stream()
+                        .map(ResolvedIndex::index)
+                        .toList());
+        return new ClusterHealth(Status.RED, found.nodes(), found.dataNodes(), found.counts(), found.indices());
     }
 
     private static boolean listsIndices(String level) {

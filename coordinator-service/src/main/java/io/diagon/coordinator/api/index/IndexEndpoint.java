@@ -4,6 +4,7 @@ import static io.diagon.error.SearchException.invalid;
 
 import io.diagon.cluster.CanonicalFields;
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.DataStreams;
 import io.diagon.coordinator.api.tasks.TaskRunner;
 import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.admin.ShardBroadcast;
@@ -136,8 +137,16 @@ final class IndexEndpoint implements RestEndpoint {
         if (!List.of("read", "write", "read_only", "metadata").contains(block)) {
             throw invalid("No block found with name " + block);
         }
+        ClusterState state = commands.state();
         List<IndexMetadata> indices = IndexParameters.resolve(
-                request.view(commands.state()), request, IndexParameters.OPEN_OR_NAMED, Names.WITHOUT_DATA_STREAMS);
+                request.view(state), request, IndexParameters.OPEN_OR_NAMED, Names.WITHOUT_DATA_STREAMS);
+        List<String> ofStreams = indices.stream()
+                .filter(index -> DataStreams.isWriteIndex(state, index))
+                .map(IndexMetadata::getName)
+                .toList();
+        if (!ofStreams.isEmpty()) {
+            throw invalid("cannot add a block to the following data stream write indices " + ofStreams);
+        }
         commands.putSettings(indices, Map.of("index.blocks." + block, "true"), TimeoutParameters.master(request));
         boolean isApplied = broadcast.awaitMappings(commands.state(), indices);
         return RestResponse.object(json -> {
@@ -199,7 +208,7 @@ final class IndexEndpoint implements RestEndpoint {
                 request.view(commands.state()),
                 request,
                 IndexParameters.OPEN_OR_NAMED.expanding(List.of(opens ? "closed" : "open")),
-                Names.WITHOUT_DATA_STREAMS);
+                opens ? Names.ALL : Names.WITHOUT_DATA_STREAMS);
         commands.changeState(indices, to, TimeoutParameters.master(request));
         return indices;
     }

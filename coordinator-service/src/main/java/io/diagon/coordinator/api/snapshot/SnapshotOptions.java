@@ -73,7 +73,7 @@ public record SnapshotOptions(
                         List.of(String.join(",", states.asTexts()).split(",", -1))))
                 .orElse(options);
         // A backup goes on when an index is deleted that it excludes.
-        return asked.allowingClosed(asked.expandClosed()).lenientIf(true);
+        return asked.allowingClosed(true).lenientIf(true);
     }
 
     /** Fails unless the user may see everything that the snapshot has besides indices. */
