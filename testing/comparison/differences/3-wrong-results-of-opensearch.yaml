@@ -636,3 +636,11 @@ differences:
     request: POST /scores-of-included-objects/_search
     body: {"query": {"match": {"o.t": "a"}}}
     shows: {at: /hits/hits/0/_score, opensearch: 0.082873434, diagon: 0.13076457}
+
+  resolution-of-all:
+    case: '`GET _resolve/index/_all`'
+    opensearch: finds nothing
+    diagon: finds the same as `*`
+    why: wrong
+    request: GET /_resolve/index/_all?filter_path=indices.attributes
+    shows: {at: /indices/0/attributes/0, opensearch: null, diagon: open}

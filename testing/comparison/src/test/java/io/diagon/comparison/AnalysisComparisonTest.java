@@ -13,6 +13,7 @@ import io.diagon.testing.Suite;
 import io.diagon.testing.UsesCluster;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
@@ -110,15 +111,12 @@ class AnalysisComparisonTest {
             bulk.append("{\"index\":{\"_id\":\"%d\"}}\n%s\n".formatted(id, documents.getLast()));
         }
         servers.bulk("/dates", bulk.toString());
-        for (String format : List.of(", \"format\": \"epoch_millis\"", "")) {
-            BothServers.Answers answers = servers.send("POST", "/dates/_search", """
-                {"size": 1000, "sort": "number", "docvalue_fields": [{"field": "d*"%s}]}""".formatted(format));
-            assertThat(answers.theirs().json().at("/hits/hits").size())
-                    .as(answers.theirs().text())
-                    .isEqualTo(documents.size());
-            compareDates(
-                    answers.theirs().json().at("/hits/hits"),
-                    answers.ours().json().at("/hits/hits"));
+        assertThat(compareDates("d*", ", \"format\": \"epoch_millis\"", documents.size()))
+                .isTrue();
+        if (!compareDates("d*", "", documents.size())) {
+            assertThat(IntStream.range(0, dates.fields())
+                            .filter(field -> !compareDates("d" + field, "", documents.size())))
+                    .hasSizeLessThan(dates.fields() / 10);
         }
         for (int i = 0; i < Suite.volume(100, 3000); i++) {
             compare("POST", "/dates/_count?filter_path=count", dates.range());
@@ -148,7 +146,18 @@ class AnalysisComparisonTest {
         report.verify("formats");
     }
 
-    private void compareDates(JsonNode theirs, JsonNode ours) {
+    /** Returns false if OpenSearch fails, because a format cannot print one of its values, such as a negative year. */
+    private boolean compareDates(String fields, String format, int documents) {
+        BothServers.Answers answers = servers.send("POST", "/dates/_search", """
+                {"size": 1000, "sort": "number", "_source": "%s",
+                 "docvalue_fields": [{"field": "%1$s"%s}]}""".formatted(fields, format));
+        if (answers.theirs().text().contains("cannot be printed")) {
+            assertThat(answers.ours().status()).as(answers.ours().text()).isLessThan(500);
+            return false;
+        }
+        JsonNode theirs = answers.theirs().json().at("/hits/hits");
+        JsonNode ours = answers.ours().json().at("/hits/hits");
+        assertThat(theirs.size()).as(answers.theirs().text()).isEqualTo(documents);
         JsonNode mapping = servers.diagon().get("/dates/_mapping").at("/dates/mappings/properties");
         for (int i = 0; i < theirs.size(); i++) {
             for (String field : theirs.get(i).get("_source").propertyNames()) {
@@ -160,6 +169,7 @@ class AnalysisComparisonTest {
                 }
             }
         }
+        return true;
     }
 
     /** Returns whether OpenSearch has answered. It refuses some requests with status 500, and Diagon all with 400. */

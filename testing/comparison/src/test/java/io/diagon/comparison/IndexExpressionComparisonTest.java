@@ -202,7 +202,11 @@ class IndexExpressionComparisonTest {
 
     private static Response send(RestClient server, String request) {
         String[] parts = request.split(" ", 3);
-        return server.send(parts[0], parts[1], parts.length > 2 ? parts[2] : "");
+        Response response = server.send(parts[0], parts[1], parts.length > 2 ? parts[2] : "");
+        if (request.contains("point_in_time")) { // OpenSearch frees expired ones only once a minute, and allows 300
+            server.send("DELETE", "/_search/point_in_time/_all", "");
+        }
+        return response;
     }
 
     private record Outcome(int status, Set<String> selected) {
@@ -245,9 +249,16 @@ class IndexExpressionComparisonTest {
                                 request.contains("/_snapshot/")
                                         && (expression.text().contains("_all")
                                                 || (excludes && expected.isRefused())
+                                                || (request.matches(".*_restore.*(expand_wildcards|allow_no_indices).*")
+                                                        && expected.selected.isEmpty()
+                                                        && actual.selected.isEmpty())
                                                 || (isLess
                                                         && (excludes
                                                                 || request.matches(".*_restore.*expand_wildcards.*")))),
+                        "all-in-a-list-that-is-not-expanded",
+                                response.contains("Invalid index name [_all]")
+                                        && expression.options().containsValue("none"),
+                        "resolution-of-all", request.startsWith("GET /_resolve/index/_all?"),
                         "statistics-of-closed-indices",
                                 request.matches(".*(_cat/shards|_validate|_data_stream/.*_stats).*")
                                         && (isClosed || expected.status == 500),

@@ -122,11 +122,15 @@ public final class RandomGraphSearches extends RandomParts {
 
     public String next() {
         String field = "f" + random.nextInt(FIELDS);
-        Map<String, Object> search = new HashMap<>(Map.of("_source", false, "size", 100, "query", query(field)));
-        if (random.nextInt(4) == 0) {
-            String type = overlapping.contains(field)
-                    ? oneAvoiding("highlights-of-overlapping-tokens", List.of("plain"), List.of("unified"))
-                    : one(List.of("unified", "plain"));
+        Map<String, Object> query = query(field);
+        Map<String, Object> search = new HashMap<>(Map.of("_source", false, "size", 100, "query", query));
+        String type = one(List.of("unified", "plain"));
+        // The paths of a graph become phrases, and the last one of a prefix query becomes a phrase prefix.
+        boolean differs = (json(query).contains("cross_fields") && random.avoids("missing-highlights"))
+                || (type.equals("plain")
+                        ? json(query).contains("_prefix") && random.avoids("plain-highlights-of-phrase-prefixes")
+                        : overlapping.contains(field) && random.avoids("highlights-of-overlapping-tokens"));
+        if (random.nextInt(3) == 0 && !differs) {
             search.put("highlight", Map.of("fields", Map.of(field, Map.of("number_of_fragments", 0, "type", type))));
         }
         return json(search);
