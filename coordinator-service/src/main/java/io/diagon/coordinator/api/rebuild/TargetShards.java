@@ -30,9 +30,9 @@ import java.util.stream.IntStream;
 /**
  * Chooses the shards of the target for one batch of changes. One thread uses it, once.
  *
- * <p>A shard has one document for each id, whatever its routing. Two documents with one id may map to the same shard of
- * the target. A write may also replace a document that maps to another shard. Both cases need routing values and
- * different shards. This class reads the routing values of the target only then.
+ * <p>An id is unique within a shard, and routing values do not change that. So two documents with one id may collide in
+ * a shard of the target. A write may also replace a document that maps to another shard. This class reads the routing
+ * values of the target only if documents have some and the two indices have different shards.
  */
 final class TargetShards {
     private static final Duration CALL_TIME = Duration.ofSeconds(30);

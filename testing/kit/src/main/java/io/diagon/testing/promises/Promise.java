@@ -18,7 +18,11 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/** The rows of the table. Each compares responses with the model of a {@link TableIndex}, in any state. */
+/**
+ * The rows of the table. Each compares responses with the model of a {@link TableIndex}, in any state.
+ *
+ * <p>The file has over 400 lines, because Java keeps all constants of an enum in one file.
+ */
 public enum Promise {
     SCROLL {
         @Override
