@@ -52,6 +52,7 @@ public final class UploadChanges {
                     .filter(report ->
                             report.hasCheck() || (Uploads.isEnabled(index) && isFromPrimary(state, index, report)))
                     .filter(report -> !wakesOnLeavingNode(state, index, report))
+                    .filter(report -> !idlesBeforeItsStart(state, report))
                     .forEach(report -> apply(changed, report));
             if (!changed.getUploadsMap().equals(index.getUploadsMap())) {
                 records.addAll(ReplicaCounts.apply(state, changed.build(), nowMillis));
@@ -71,6 +72,19 @@ public final class UploadChanges {
                                 : ShardCopies.isInSync(index, primary))
                         .isPresent()
                 && index.getPrimaryTerms(shard) == term;
+    }
+
+    /**
+     * Only beside an active primary do the other copies leave the in-sync set. One that stayed could be promoted with
+     * operations that the manifest lacks. The primary repeats its report.
+     */
+    private static boolean idlesBeforeItsStart(ClusterState state, UploadReports.Report report) {
+        return report.getMark().getIdle()
+                && state.primary(
+                                report.getShard().getIndexUuid(),
+                                report.getShard().getNumber())
+                        .filter(ShardCopies::isActive)
+                        .isEmpty();
     }
 
     /** Such a node may stop with the only copy of the next write. So the write waits for the next primary. */

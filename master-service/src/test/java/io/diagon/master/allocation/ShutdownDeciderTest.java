@@ -76,6 +76,32 @@ class ShutdownDeciderTest {
         assertThat(wake()).isTrue();
     }
 
+    @Test
+    void aShardBecomesIdleOnlyAfterTheStartOfItsPrimary() {
+        createIdleShard();
+        assertThat(wake()).isTrue();
+        cluster.apply(Decision.of(Decision.put(RoutingChanges.routing(
+                films(),
+                List.of(cluster.primary("films", 0).toBuilder()
+                        .setState(ShardRouting.State.INITIALIZING)
+                        .build())))));
+        assertThat(markIdle()).isFalse();
+        cluster.startAll();
+        assertThat(markIdle()).isTrue();
+    }
+
+    private boolean markIdle() {
+        UploadReports.Builder reports = UploadReports.newBuilder();
+        reports.addReportsBuilder()
+                .setShard(ShardKey.id(films(), 0))
+                .getMarkBuilder()
+                .setPrimaryTerm(films().getPrimaryTerms(0))
+                .setNumber(1)
+                .setIdle(true);
+        cluster.apply(UploadChanges.report(cluster.state, reports.build(), cluster.now));
+        return Uploads.isIdle(films(), 0);
+    }
+
     /** Returns its node. */
     private String createIdleShard() {
         cluster.join("a", "b");
