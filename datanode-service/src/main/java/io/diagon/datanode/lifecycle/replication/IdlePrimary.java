@@ -9,6 +9,7 @@ import io.diagon.protocol.upload.IdleMark;
 import io.diagon.protocol.upload.UploadReports;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /** Has the masters mark the shard of a primary as idle, and wakes it for the next write. Thread-safe. */
 public final class IdlePrimary {
@@ -21,12 +22,12 @@ public final class IdlePrimary {
     private final IndexShard shard;
     private final MasterGateway master;
     private final ActiveCopies active;
-    private final Runnable followState;
+    private final BooleanSupplier followState;
     private final IdleTracker tracker;
     private volatile long replicasDueNanos = System.nanoTime();
 
-    /** @param followState gives the group the newest cluster state */
-    IdlePrimary(IndexShard shard, long term, MasterGateway master, ActiveCopies active, Runnable followState) {
+    /** @param followState gives the group the newest cluster state, and returns whether its shard is idle then */
+    IdlePrimary(IndexShard shard, long term, MasterGateway master, ActiveCopies active, BooleanSupplier followState) {
         this.followState = followState;
         this.shard = shard;
         this.master = master;
@@ -93,8 +94,8 @@ public final class IdlePrimary {
                         .build())
                 .getMark();
         // The group of an idle shard has no search replicas. It needs them before the first write, whose refresh waits
-        // for them.
-        followState.run();
-        return tracker.onRecorded(recorded);
+        // for them. It stays idle if the state has a later term.
+        boolean groupIsIdle = followState.getAsBoolean();
+        return (mark.getIdle() || !groupIsIdle) && tracker.onRecorded(recorded);
     }
 }

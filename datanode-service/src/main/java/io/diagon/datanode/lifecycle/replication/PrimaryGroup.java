@@ -84,8 +84,10 @@ public final class PrimaryGroup {
         this.shard = shard;
         this.active = new ActiveCopies(shard.id());
         this.context = context;
-        this.idle = new IdlePrimary(
-                shard, term, context.master(), active, () -> context.reconcile().accept(shard));
+        this.idle = new IdlePrimary(shard, term, context.master(), active, () -> {
+            context.reconcile().accept(shard);
+            return lacksSearchReplicas();
+        });
         shard.translog().syncAll();
         this.views = new PrimaryViews(shard, context.pool());
         shard.maintenance().setViewListener(views);
@@ -110,9 +112,7 @@ public final class PrimaryGroup {
             return;
         }
         // A search replica may have started by an earlier primary or by the idle mark, and its report may be under way.
-        boolean inheritsSearchReplicas = Optional.ofNullable(applied.index)
-                .map(index -> Uploads.isIdle(index, shard.id().getNumber()))
-                .orElse(true);
+        boolean inheritsSearchReplicas = lacksSearchReplicas();
         applied = new Applied(
                 state.term(),
                 state.version(),
@@ -355,6 +355,11 @@ public final class PrimaryGroup {
         idle.wake();
         active.await(wanted, timeoutMillis);
         requireEnoughInSync();
+    }
+
+    /** True before the first state, and while the last one has the idle mark. */
+    private synchronized boolean lacksSearchReplicas() {
+        return applied.index == null || Uploads.isIdle(applied.index, shard.id().getNumber());
     }
 
     private synchronized void requireEnoughInSync() {

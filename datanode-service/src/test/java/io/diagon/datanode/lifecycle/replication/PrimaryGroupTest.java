@@ -3,6 +3,8 @@ package io.diagon.datanode.lifecycle.replication;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.Uploads;
 import io.diagon.datanode.base.admission.WorkerPool;
 import io.diagon.datanode.lifecycle.cluster.FakeMasterGateway;
 import io.diagon.datanode.storage.shard.FakeEngine;
@@ -10,6 +12,9 @@ import io.diagon.datanode.storage.shard.IndexShard;
 import io.diagon.datanode.storage.shard.OpenShards;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.protocol.cluster.ClusterStateMessage;
+import io.diagon.protocol.upload.ShardUpload;
+import io.diagon.protocol.upload.ViewSummary;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -20,7 +25,7 @@ class PrimaryGroupTest {
     @TempDir
     Path temporary;
 
-    private int reconciliations;
+    private Runnable reconcile = () -> {};
 
     private PrimaryGroup group() {
         IndexShard shard = OpenShards.open(temporary, OpenShards.id(0), new FakeEngine());
@@ -39,7 +44,7 @@ class PrimaryGroupTest {
                             new FakeMasterGateway(),
                             new RecoveryLimits(() -> 0),
                             new WorkerPool("write", 1, 1),
-                            _ -> reconciliations++));
+                            _ -> reconcile.run()));
         } finally {
             shard.writeLock().unlock();
         }
@@ -49,9 +54,20 @@ class PrimaryGroupTest {
     void aWakingPrimaryLearnsItsSearchReplicasBeforeTheWrite() {
         PrimaryGroup group = group();
         group.idle().markIdle(-1, Duration.ZERO);
-        int whileIdle = reconciliations;
+        ShardUpload idle = Uploads.idle("manifest", ViewSummary.getDefaultInstance());
+        reconcile = () -> apply(group, 1, idle); // a state with a later term does not reach the group
+        assertThatThrownBy(() -> group.awaitCopies(1, 1000)).hasMessageContaining("another primary");
+        reconcile = () -> apply(group, 2, ShardUpload.getDefaultInstance());
         group.awaitCopies(1, 1000);
-        assertThat(reconciliations).isGreaterThan(whileIdle);
+    }
+
+    private static void apply(PrimaryGroup group, long version, ShardUpload upload) {
+        ClusterStateMessage.Builder state = ClusterStateMessage.newBuilder().setVersion(version);
+        state.addIndicesBuilder()
+                .setName(OpenShards.id(0).getIndexName())
+                .setUuid(OpenShards.id(0).getIndexUuid())
+                .putUploads(0, upload);
+        group.apply(ClusterState.of(state.build()), List.of(), List.of("allocation"), 1, 1);
     }
 
     @Test
