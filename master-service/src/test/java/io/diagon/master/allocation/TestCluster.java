@@ -9,6 +9,7 @@ import io.diagon.master.index.IndexChanges;
 import io.diagon.master.index.IndexCreation;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.CreateIndexCommand;
+import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.LocalShard;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.NodeRole;
@@ -130,8 +131,12 @@ final class TestCluster {
         } while (!state.table().routing().equals(before.table().routing()));
     }
 
+    private List<String> uuids() {
+        return state.allIndices().stream().map(IndexMetadata::getUuid).toList();
+    }
+
     void startAll() {
-        for (String index : state.indices().keySet()) {
+        for (String index : uuids()) {
             for (ShardRouting copy : List.copyOf(copies(index))) {
                 apply(reportStarted(
                         state,
@@ -168,7 +173,7 @@ final class TestCluster {
                 return;
             }
             List<LocalShard> held = new ArrayList<>();
-            for (String index : state.indices().keySet()) {
+            for (String index : uuids()) {
                 copies(index).stream()
                         .filter(copy -> copy.getNodeId().equals(node) && ShardCopies.isActive(copy))
                         .forEach(copy -> held.add(LocalShard.newBuilder()

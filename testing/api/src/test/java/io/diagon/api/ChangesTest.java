@@ -172,6 +172,20 @@ class ChangesTest extends SharedClusterTest {
     }
 
     @Test
+    void aForcedPrimaryEndsTheCursors() {
+        create("orders", "\"number_of_replicas\": 0,");
+        String cursor = rest.get("/orders/_changes").path("cursor").asString();
+        write("orders", 5);
+        String node = rest.text("GET", "/_cat/shards/orders?h=node", "").strip();
+        rest.post("/_cluster/reroute", """
+            {"commands": [{"cancel": {"index": "orders", "shard": 0, "node": "%1$s", "allow_primary": true}},
+              {"allocate_empty_primary": {"index": "orders", "shard": 0, "node": "%1$s", "accept_data_loss": true}}]}
+            """.formatted(node));
+        write("orders", 5);
+        assertRefused("/orders/_changes?since=" + cursor, 410, "accepted the loss");
+    }
+
+    @Test
     void aWaitingReaderGetsTheNextChangeAsItIsStored() {
         rest.put("/orders", """
             {"settings": {"history.retention": "1h", "number_of_shards": 3}, "aliases": {"some": {"filter":
