@@ -52,6 +52,7 @@ class BrokenRulesTest {
 
         try (SimulationJvm broken = new SimulationJvm(SimulationJvm.FEW_RUNS, NO_ASSERTIONS, "-cp", classPath)) {
             Optional<SimulationJvm.Result> found = LongStream.range(0, RUNS)
+                    .map(rule::seed)
                     .mapToObj(broken::run)
                     .filter(result -> !result.violation().isEmpty()
                             && intact.run(result.seed()).violation().isEmpty())

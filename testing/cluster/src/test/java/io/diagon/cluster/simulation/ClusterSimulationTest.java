@@ -49,10 +49,7 @@ class ClusterSimulationTest {
     }
 
     private static long seed(int run) {
-        return FAULT.isEmpty()
-                ? Suite.seed() + run
-                : (Suite.seed() + run) * Faults.Kind.values().length
-                        + Faults.Kind.valueOf(FAULT).ordinal();
+        return FAULT.isEmpty() ? Suite.seed() + run : Faults.Kind.valueOf(FAULT).seed(Suite.seed() + run);
     }
 
     private static Map<String, Long> run(AtomicInteger next, List<String> violations) throws IOException {

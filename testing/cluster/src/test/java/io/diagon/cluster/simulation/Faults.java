@@ -52,6 +52,16 @@ final class Faults {
         MISSING_BLOB,
         REBUILD;
 
+        /** The main fault of a run. */
+        static Kind of(long seed) {
+            return values()[Math.floorMod(seed, values().length)];
+        }
+
+        /** Counts the seeds that have this main fault. */
+        long seed(long number) {
+            return number * values().length + ordinal();
+        }
+
         boolean needsBucket() {
             return Set.of(
                             BUCKET_OUTAGE,

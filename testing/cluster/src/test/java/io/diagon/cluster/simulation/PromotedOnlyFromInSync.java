@@ -13,7 +13,12 @@ final class PromotedOnlyFromInSync implements Invariant {
     @Override
     public void committed(ClusterState before, ClusterState after) {
         for (IndexMetadata known : before.allIndices()) {
-            IndexMetadata index = after.indexByUuid(known.getUuid()).orElse(IndexMetadata.getDefaultInstance());
+            IndexMetadata index = after.indexByUuid(known.getUuid()).orElse(null);
+            if (index == null) {
+                Invariant.require(
+                        before.table().unlisted().containsKey(known.getUuid()), "index was deleted", known.getName());
+                continue;
+            }
             for (int shard = 0; shard < index.getNumberOfShards(); shard++) {
                 List<String> inSync = known.getInSync(shard).getAllocationIdsList();
                 if (inSync.isEmpty() || Uploads.isIdle(known, shard)) {

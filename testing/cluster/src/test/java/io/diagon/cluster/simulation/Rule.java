@@ -108,6 +108,11 @@ enum Rule {
         this.broken = broken;
     }
 
+    /** Few runs have a rebuild, so its rules get only those. */
+    long seed(long run) {
+        return file.contains("/Rebuild") ? Faults.Kind.REBUILD.seed(run) : run;
+    }
+
     Path source() {
         return Path.of("../..", file.split("/")[0] + "-service", "src/main/java/io/diagon", file + ".java");
     }

@@ -48,7 +48,7 @@ final class Simulation {
         this.network = new SimulatedNetwork();
         this.bucket = new SimulatedBucket(directory.resolve("bucket"));
         this.damage = new BlobDamage(bucket);
-        this.mainFault = Faults.Kind.values()[Math.floorMod(seed, Faults.Kind.values().length)];
+        this.mainFault = Faults.Kind.of(seed);
         this.usesBucket = time.chance(350) || mainFault.needsBucket();
     }
 
