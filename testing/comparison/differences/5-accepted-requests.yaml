@@ -134,14 +134,6 @@ differences:
     body: {"_source": false, "derived": {"d": {"type": "long", "script": "emit(1)"}}, "query": {"exists": {"field": "d"}}}
     shows: {at: /hits/total/value, opensearch: 0, diagon: 4}
 
-  all-in-a-list-that-is-not-expanded:
-    case: '`_all` in a list of indices, with `expand_wildcards=none`'
-    opensearch: searches, health and `_cat/indices` fail with status 400, and other APIs take it for a missing index
-    diagon: all take it for a missing index
-    why: fails
-    request: GET /small,_all/_search?expand_wildcards=none&ignore_unavailable=true
-    shows: {at: status, opensearch: 400, diagon: 200}
-
   exclusions-in-snapshots:
     case: A snapshot or a restore that excludes a missing index, or excludes after `_all` or a name
     opensearch: fails, so a backup stops when an excluded index is deleted. A restore ignores `expand_wildcards`, and `allow_no_indices` for names

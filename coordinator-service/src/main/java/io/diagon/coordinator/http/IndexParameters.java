@@ -55,6 +55,11 @@ public final class IndexParameters {
                 .toList();
     }
 
+    /** See {@link IndexResolver#requireValidNames}. */
+    public static void requireValidNames(RestRequest request) {
+        IndexResolver.requireValidNames(request.variable("index", "_all"), read(request, OPEN));
+    }
+
     /** The first open index of the expression. Fails if it has none. */
     public static IndexMetadata first(ClusterState state, String expression) {
         return IndexResolver.resolve(state, expression, OPEN).stream()

@@ -162,6 +162,14 @@ class LastCopyTest extends SharedClusterTest {
     }
 
     @Test
+    void aRestoreOfAMissingNameFailsAlsoWithoutWildcards() {
+        rest.put("/_snapshot/backup/all?wait_for_completion=true", "");
+        String body = "{\"indices\": \"missing\", \"expand_wildcards\": \"none\"}";
+        assertThat(rest.send("POST", "/_snapshot/backup/all/_restore", body).status())
+                .isEqualTo(404);
+    }
+
+    @Test
     void aSnapshotCanHaveTheClosedIndices() {
         rest.post("/books/_close", "");
         rest.put("/_snapshot/backup/all?wait_for_completion=true", "{\"expand_wildcards\": \"all\"}");

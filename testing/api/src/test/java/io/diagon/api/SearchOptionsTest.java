@@ -32,6 +32,14 @@ class SearchOptionsTest extends SharedClusterTest {
     }
 
     @Test
+    void anInvalidNameIsRejectedAlsoWithoutWildcards() {
+        for (String path : List.of("/_a/_search", "/_a/_search_shards", "/_cluster/health/_a", "/_cat/indices/_a")) {
+            assertThatThrownBy(() -> send("GET", path + "?expand_wildcards=none", ""))
+                    .hasMessageContaining("invalid_index_name_exception");
+        }
+    }
+
+    @Test
     void aScrollEndsWhenItsIndexOpensWithNewAnalyzers() throws Exception {
         send("PUT", "/analyzed", "{\"settings\": {\"analysis.analyzer.default.type\": \"simple\"}}");
         index("analyzed", List.of("{}", "{}"));

@@ -249,15 +249,12 @@ class IndexExpressionComparisonTest {
                                 request.contains("/_snapshot/")
                                         && (expression.text().contains("_all")
                                                 || (excludes && expected.isRefused())
-                                                || (request.matches(".*_restore.*(expand_wildcards|allow_no_indices).*")
-                                                        && expected.selected.isEmpty()
-                                                        && actual.selected.isEmpty())
+                                                || (request.matches(".*_restore.*allow_no_indices.*")
+                                                        && actual.isRefused()
+                                                        && expected.selected.isEmpty())
                                                 || (isLess
                                                         && (excludes
                                                                 || request.matches(".*_restore.*expand_wildcards.*")))),
-                        "all-in-a-list-that-is-not-expanded",
-                                response.contains("Invalid index name [_all]")
-                                        && expression.options().containsValue("none"),
                         "resolution-of-all", request.startsWith("GET /_resolve/index/_all?"),
                         "statistics-of-closed-indices",
                                 request.matches(".*(_cat/shards|_validate|_data_stream/.*_stats).*")

@@ -83,6 +83,7 @@ final class CatIndicesEndpoint implements RestEndpoint {
     private RestResponse indices(RestRequest request) {
         ClusterState state = request.view(watcher.current());
         List<IndexMetadata> indices = IndexParameters.resolve(state, request, IndexParameters.OPEN_AND_CLOSED);
+        IndexParameters.requireValidNames(request);
         CatLimits.check(state, RequestSettings.CAT_INDICES, indices.size());
         return CatResponse.of(request, table(request, state, indices));
     }

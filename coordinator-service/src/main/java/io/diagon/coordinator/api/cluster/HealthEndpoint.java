@@ -121,6 +121,7 @@ final class HealthEndpoint implements RestEndpoint {
             throw SearchException.validation(
                     "level=awareness_attributes is required with awareness_attribute parameter");
         }
+        IndexParameters.requireValidNames(request);
         Predicate<ClusterState> condition = condition(request);
         Duration timeout = request.get(TimeoutParameters.TIMEOUT, Duration.ofSeconds(30));
         long start = System.nanoTime();

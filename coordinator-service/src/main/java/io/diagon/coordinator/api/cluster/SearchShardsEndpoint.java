@@ -62,6 +62,7 @@ final class SearchShardsEndpoint implements RestEndpoint {
         String expression = request.variable("index", "_all");
         List<ResolvedIndex> indices =
                 IndexResolver.resolve(state, expression, IndexParameters.read(request, IndexParameters.AVAILABLE));
+        IndexParameters.requireValidNames(request);
         Preference preference = Preference.parse(request.get(PREFERENCE, ""));
         Optional<SearchSlice> slice = request.hasBody() ? slice(request.json(), indices) : Optional.empty();
         record Shard(IndexMetadata index, List<ShardRouting> copies) {}

@@ -11,8 +11,10 @@ import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.access.resources.SecurityStore;
 import io.diagon.coordinator.core.admin.ResourceType;
 import io.diagon.coordinator.core.index.IndexCommands;
+import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.coordinator.core.index.IndexResolver;
 import io.diagon.coordinator.core.index.IndexResolver.Names;
+import io.diagon.coordinator.core.index.ResolvedIndex;
 import io.diagon.coordinator.core.index.SettingsParser;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
@@ -204,12 +206,14 @@ public final class Restores {
                         index.toBuilder().setState(IndexMetadata.State.OPEN).build())
                 .toList());
 
-        return IndexResolver.resolve(
-                        state,
-                        expression.startsWith("-") ? "*," + expression : expression,
-                        SnapshotOptions.options(body),
-                        Names.WITHOUT_ALIASES)
-                .stream()
+        IndexOptions options = SnapshotOptions.options(body);
+        List<ResolvedIndex> found = IndexResolver.resolve(
+                state, expression.startsWith("-") ? "*," + expression : expression, options, Names.WITHOUT_ALIASES);
+        // Other requests may miss a single name that is not expanded. A restore would report a success.
+        if (found.isEmpty() && !options.expands() && !options.ignoreUnavailable()) {
+            throw SearchException.noSuchIndex(expression);
+        }
+        return found.stream()
                 .map(each -> each.isNamedByDataStream()
                         ? each.index()
                         : each.index().toBuilder().clearBacking().build())

@@ -35,6 +35,11 @@ public record IndexOptions(
         this(ignoreUnavailable, allowNoIndices, expandOpen, expandClosed, expandHidden, expandClosed, false);
     }
 
+    /** False for {@code expand_wildcards=none}, where a pattern is a name. */
+    public boolean expands() {
+        return expandOpen || expandClosed;
+    }
+
     /** A copy that accepts closed indices, or treats them as unavailable. Keeps {@code expandClosed}. */
     public IndexOptions allowingClosed(boolean allows) {
         return new IndexOptions(

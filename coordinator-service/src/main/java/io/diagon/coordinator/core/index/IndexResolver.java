@@ -69,6 +69,16 @@ public final class IndexResolver {
     }
 
     /**
+     * Rejects an invalid name also with {@code expand_wildcards=none}, where {@link #resolve} takes it for a missing
+     * index. OpenSearch does so for searches, health and {@code _cat/indices}.
+     *
+     * @throws SearchException INVALID_INDEX_NAME
+     */
+    public static void requireValidNames(String expression, IndexOptions options) {
+        List.of(parts(expression, options)).forEach(IndexResolver::requireValidName);
+    }
+
+    /**
      * The names that the parts select, without going from aliases and data streams to their indices. Some may not
      * exist.
      */
@@ -81,7 +91,7 @@ public final class IndexResolver {
             String name = excludes ? part.substring(1) : part;
             hasPattern |= Wildcards.isPattern(name);
             List<String> names =
-                    Wildcards.isPattern(name) && resolver.expands() ? resolver.matching(name) : List.of(name);
+                    Wildcards.isPattern(name) && options.expands() ? resolver.matching(name) : List.of(name);
             if (names.isEmpty() && !options.allowNoIndices()) {
                 throw SearchException.noSuchIndex(name);
             }
@@ -98,29 +108,37 @@ public final class IndexResolver {
                 .toList();
     }
 
-    private boolean expands() {
-        return options.expandOpen() || options.expandClosed();
-    }
-
     private boolean hasExpandedState(IndexMetadata index) {
         return index.getState() == IndexMetadata.State.OPEN ? options.expandOpen() : options.expandClosed();
     }
 
-    private List<ResolvedIndex> select(String expression) {
+    private static String[] parts(String expression, IndexOptions options) {
         String[] parts = expression.split(",", -1);
         if (expression.equals("_all") || (options.lenient() && expression.startsWith("_all,-"))) {
             parts[0] = "*";
         }
+        return parts;
+    }
+
+    private static void requireValidName(String part) {
+        if (part.startsWith("_")) {
+            throw new SearchException(
+                    ErrorCode.INVALID_INDEX_NAME, "Invalid index name [" + part + "], must not start with '_'.");
+        }
+    }
+
+    private List<ResolvedIndex> select(String expression) {
+        String[] parts = parts(expression, options);
         // As in OpenSearch, allow_no_indices alone decides about a single part that is not expanded.
-        boolean mayBeMissing = options.ignoreUnavailable() || (!expands() && parts.length == 1);
+        boolean mayBeMissing = options.ignoreUnavailable() || (!options.expands() && parts.length == 1);
         boolean mayExclude = false;
         for (String part : parts) {
-            if (part.startsWith("_") && expands()) {
-                throw new SearchException(
-                        ErrorCode.INVALID_INDEX_NAME, "Invalid index name [" + part + "], must not start with '_'.");
-            } else if (part.startsWith("-") && mayExclude) {
+            if (options.expands()) {
+                requireValidName(part);
+            }
+            if (part.startsWith("-") && mayExclude) {
                 exclude(part.substring(1));
-            } else if (Wildcards.isPattern(part) && expands()) {
+            } else if (Wildcards.isPattern(part) && options.expands()) {
                 addMatching(part);
             } else if (!part.isEmpty()) {
                 named(part, mayBeMissing).forEach(index -> add(index, part));

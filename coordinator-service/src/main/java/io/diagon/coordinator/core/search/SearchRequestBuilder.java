@@ -9,6 +9,7 @@ import io.diagon.coordinator.core.access.Action;
 import io.diagon.coordinator.core.cluster.Cancellation;
 import io.diagon.coordinator.core.cluster.EventLoops;
 import io.diagon.coordinator.core.embedding.Embeddings;
+import io.diagon.coordinator.core.index.IndexOptions;
 import io.diagon.coordinator.core.index.IndexResolver;
 import io.diagon.coordinator.core.index.ResolvedIndex;
 import io.diagon.coordinator.core.search.fanout.DocumentReader;
@@ -86,9 +87,9 @@ final class SearchRequestBuilder {
             throw SearchException.invalid("this API does not support remote indices [" + expression + "]");
         }
         requireKnown(now);
-        List<ResolvedIndex> resolved = pit
-                ? List.of()
-                : IndexResolver.resolve(now, expression, options.indices().lenientIf(!access.isUnrestricted()));
+        IndexOptions indexOptions = options.indices().lenientIf(!access.isUnrestricted());
+        List<ResolvedIndex> resolved = pit ? List.of() : IndexResolver.resolve(now, expression, indexOptions);
+        IndexResolver.requireValidNames(expression, indexOptions);
         List<ResolvedIndex> indices = source.readsRebuilt()
                 ? resolved.stream().map(each -> rebuilt(each, whole, access)).toList()
                 : resolved;
