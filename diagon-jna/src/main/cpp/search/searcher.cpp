@@ -21,6 +21,14 @@ bool is_score_order(const google::protobuf::RepeatedPtrField<v1::SortField>& sor
   return sort.size() == 1 || ((sort[1].doc() || sort[1].shard_doc()) && !sort[1].descending());
 }
 
+// Whether OpenSearch scores the query for one of these aggregations. The query then keeps its boosts.
+bool asks_for_scores(const google::protobuf::RepeatedPtrField<v1::Aggregation>& aggregations) {
+  return std::ranges::any_of(aggregations, [](const v1::Aggregation& each) {
+    return each.has_scripted_metric() || each.has_sampler() || (each.has_top_hits() && top_hits_have_scores(each)) ||
+           (each.filters().single_bucket_type() != "global" && asks_for_scores(each.sub_aggregations()));
+  });
+}
+
 // Whether matches are so few that they are counted while they are scored.
 bool has_few_matches(const Weight& weight, const QueryContext& context, uint64_t up_to) {
   uint64_t docs = 0, matches = 0;
@@ -99,7 +107,10 @@ ShardSearcher::ShardSearcher(const QueryContext& context, const v1::ShardSearchR
 
   Compiler compiler(context, scores_needed_);
   auto compile_query = [&] {
-    return request.has_query() ? compiler.compile(request.query(), 1) : match_all_weight(context.snapshot, 1);
+    if (!request.has_query()) return match_all_weight(context.snapshot, 1);
+    return !scores_needed_ && asks_for_scores(request.aggregations())
+               ? compiler.compile_filter(request.query(), Compiler::Boosts::kKeep)
+               : compiler.compile(request.query(), 1);
   };
   weight_ = compile_query();
   if (request.aggregations_size() > 0) {

@@ -1,5 +1,7 @@
 #include "search/top_hits.h"
 
+#include <algorithm>
+
 #include "base/error.h"
 #include "query/hit_scores.h"
 #include "search/inner_hits_collector.h"
@@ -52,6 +54,11 @@ class TopHitsAggregator final : public Aggregator {
 };
 
 }  // namespace
+
+bool top_hits_have_scores(const v1::Aggregation& aggregation) {
+  const v1::InnerHits hits = parse(aggregation.top_hits());
+  return hits.sort().empty() || hits.track_scores() || std::ranges::any_of(hits.sort(), &v1::SortField::score);
+}
 
 std::unique_ptr<Aggregator> make_top_hits(const v1::Aggregation& aggregation, const AggregationContext& context) {
   return std::make_unique<TopHitsAggregator>(aggregation, context);

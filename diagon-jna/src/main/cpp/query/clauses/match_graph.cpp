@@ -26,7 +26,7 @@ class GraphSpans {
       for (const TokenGraph::Path& path : part) {
         v1::SpanQuery& words = in_order(add(v1::SpanQuery::NEAR, any));
         for (const TokenGraph::Word& word : path) {
-          add_gap(word, words);
+          if (&word != &path[0]) add_gap(word, words);
           add_word(word.term, query_.last_token_is_prefix() && &part == &graph.parts.back() && &word == &path.back(),
                    words);
         }
@@ -46,7 +46,7 @@ class GraphSpans {
     return near;
   }
   void add_gap(const TokenGraph::Word& word, v1::SpanQuery& near) const {
-    if (word.position_increment <= 1 || near.clauses().empty()) return;
+    if (word.position_increment <= 1) return;
     v1::SpanQuery& gap = add(v1::SpanQuery::GAP, near);
     gap.set_field(field_.name);
     gap.set_gap(static_cast<int32_t>(word.position_increment - 1));

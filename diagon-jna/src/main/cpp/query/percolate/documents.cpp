@@ -17,9 +17,10 @@ void add_document(const std::string& source, size_t max_fields, std::shared_ptr<
                   WriteBuffer& buffer) {
   constexpr size_t kMaxDepth = 50, kMaxNested = 10'000;
   ParseOptions options{{max_fields, kMaxDepth}, kMaxNested};
+  StoredDocument document{"_temp_id", "", source, ""};
+  document.seq_no = -2;  // OpenSearch's number for a document that no shard has indexed
   size_t rounds = 0;
-  for (v1::IndexMapping missing; !buffer.add(*schema, {"_temp_id", "", source, ""}, options, missing);
-       missing.Clear()) {
+  for (v1::IndexMapping missing; !buffer.add(*schema, document, options, missing); missing.Clear()) {
     if (++rounds > 2 * kMaxDepth) reject_argument("dynamic templates do not map the fields of the document");
     options.leave_unmapped =
         !schema->settings().unmapped_percolator_fields_as_text() && schema->mapping().dynamic_templates().empty();

@@ -102,7 +102,7 @@ class TermExtractor {
  private:
   template <typename Query>
   const FieldDef* field(const Query& query) const {
-    return compiler_.field(query.field());
+    return is_computed(query.field()) ? nullptr : compiler_.field(query.field());
   }
 
   template <typename Queries>

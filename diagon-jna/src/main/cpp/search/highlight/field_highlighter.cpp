@@ -30,10 +30,10 @@ void drop_must_not(v1::Query& query) {
 // Collects the terms and phrases that a query searches for in some fields, or in all fields.
 class HighlightTermCollector final : public QueryVisitor {
  public:
-  // only: empty for all fields.
-  HighlightTermCollector(std::vector<const FieldDef*> only, bool numbers_terms, const Deadline& deadline,
-                         HighlightTerms& out)
-      : only_(std::move(only)), numbers_terms_(numbers_terms), deadline_(deadline), out_(out) {}
+  // only: empty for all fields. source: the field whose tokens are highlighted.
+  HighlightTermCollector(std::vector<const FieldDef*> only, const FieldDef& source, bool numbers_terms,
+                         const Deadline& deadline, HighlightTerms& out)
+      : only_(std::move(only)), source_(source), numbers_terms_(numbers_terms), deadline_(deadline), out_(out) {}
 
   // Only the terms of two patterns tell whether these are the same. So a single one is not expanded.
   void collect(const QueryContext& context, const v1::Query& query) {
@@ -71,7 +71,9 @@ class HighlightTermCollector final : public QueryVisitor {
                      const std::function<std::vector<std::string>()>& expand) override {
     if (accepts(field) || numbers_terms_)
       visit_expansion(field, numbers_terms_ || expands_ ? expand() : std::vector<std::string>());
-    if (accepts(field)) out_.expansions.back().matches = cancellable(matches);
+    // For fvh, the pattern of another field stands for the terms of that field.
+    if (accepts(field) && (!numbers_terms_ || &field == &source_))
+      out_.expansions.back().matches = cancellable(matches);
   }
   void visit_range(const FieldDef& field, const TermFilter& matches, const std::string& name) override {
     if (accepts(field)) out_.expansions.push_back({field.name, {name}, cancellable(matches)});
@@ -138,6 +140,7 @@ class HighlightTermCollector final : public QueryVisitor {
   }
 
   std::vector<const FieldDef*> only_;
+  const FieldDef& source_;
   bool numbers_terms_;  // for the tags of fvh, which count the terms of all fields
   bool expands_ = false;
   const Deadline& deadline_;
@@ -260,8 +263,8 @@ void FieldHighlighter::add_field(const QueryContext& context, const v1::Highligh
       // unified looks for the terms of all these fields among the tokens of each of them.
       std::vector<const FieldDef*> searched;
       if (asked.require_field_match()) searched = added.highlight == highlight_unified ? matched : std::vector{source};
-      HighlightTermCollector collector(std::move(searched), added.highlight == highlight_fvh, *context.deadline,
-                                       terms.terms);
+      HighlightTermCollector collector(std::move(searched), *source, added.highlight == highlight_fvh,
+                                       *context.deadline, terms.terms);
       if (query != nullptr) collector.collect(context, positive_query);
     }
     fields_.push_back(std::move(added));

@@ -49,6 +49,15 @@ class PercolatorTest extends SharedClusterTest {
     }
 
     @Test
+    void aPercolatedDocumentHasANegativeSequenceNumber() throws Exception {
+        send("PUT", "/numbers", "{\"mappings\": " + MAPPING + "}");
+        send("PUT", "/numbers/_doc/below", "{\"query\": {\"range\": {\"_seq_no\": {\"lt\": 0}}}}");
+        send("PUT", "/numbers/_doc/above?refresh=true", "{\"query\": {\"range\": {\"_seq_no\": {\"gte\": 0}}}}");
+        String search = "{\"query\": {\"percolate\": {\"field\": \"query\", \"document\": {}}}}";
+        assertThat(send("POST", "/numbers/_search", search)).contains("below").doesNotContain("above");
+    }
+
+    @Test
     void manyQueriesDoNotRepeatALongNameWithoutALimit() throws Exception {
         String name = "n".repeat(40_000);
         send("PUT", "/long-name", """

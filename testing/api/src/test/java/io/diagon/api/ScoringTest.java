@@ -183,11 +183,38 @@ class ScoringTest extends SharedClusterTest {
     }
 
     @Test
+    void anAggregationWithScoresKeepsTheBoostForMinScore() throws Exception {
+        index("boosted", List.of("{}"));
+        String search = """
+                {"sort": "_doc", "aggs": {"a": %s}, "query": {"script_score":
+                  {"query": {"match_all": {}}, "script": {"source": "1"}, "boost": 3, "min_score": 2}}}""";
+        for (String aggregation : List.of(
+                "{\"top_hits\": {}}", "{\"sampler\": {}, \"aggs\": {\"b\": {\"filter\": {\"match_all\": {}}}}}")) {
+            assertThat(send("POST", "/boosted/_search", search.formatted(aggregation)))
+                    .doesNotContain("\"value\":0");
+        }
+        assertThat(send("POST", "/boosted/_search", search.formatted("{\"top_hits\": {\"sort\": \"_doc\"}}")))
+                .contains("\"value\":0");
+    }
+
+    @Test
+    void fvhTakesThePrefixOfAnotherFieldForTheTermsOfThatField() throws Exception {
+        send("PUT", "/stemmed", """
+                {"mappings": {"properties": {"t": {"type": "text", "fields": {
+                  "stems": {"type": "text", "analyzer": "english", "term_vector": "with_positions_offsets"}}}}}}""");
+        index("stemmed", List.of("{\"t\": \"quick quickly\"}"));
+        String search = """
+                {"query": {"prefix": {"t": "qui"}},
+                 "highlight": {"type": "fvh", "require_field_match": false, "fields": {"t.stems": {}}}}""";
+        assertThat(send("POST", "/stemmed/_search", search)).contains("<em>quick</em> quickly");
+    }
+
+    @Test
     void synonymsOfSeveralWordsMatchAsPhrases() throws Exception {
         send("PUT", "/synonyms", """
                 {"settings": {"number_of_replicas": 0, "analysis": {
                   "filter": {"graph": {"type": "synonym_graph", "synonyms": ["wifi, wireless fidelity"]}},
-                  "analyzer": {"graph": {"tokenizer": "standard", "filter": ["lowercase", "graph"]}}}},
+                  "analyzer": {"graph": {"tokenizer": "standard", "filter": ["lowercase", "graph", "stop"]}}}},
                  "mappings": {"properties": {"t": {"type": "text", "analyzer": "standard", \
                 "search_analyzer": "graph"}}}}""");
         index(
@@ -202,6 +229,9 @@ class ScoringTest extends SharedClusterTest {
         assertThat(ids("{\"match\": {\"t\": {\"query\": \"wifi\", \"auto_generate_synonyms_phrase_query\": false}}}"))
                 .containsExactlyInAnyOrder("0", "1", "2");
         assertThat(ids("{\"match_phrase\": {\"t\": \"wifi card\"}}")).containsExactlyInAnyOrder("0", "1");
+        assertThat(ids("{\"match_phrase\": {\"t\": \"the wifi\"}}"))
+                .as("the stop word needs a position before the synonym")
+                .isEmpty();
     }
 
     private static List<String> ids(String query) throws Exception {
