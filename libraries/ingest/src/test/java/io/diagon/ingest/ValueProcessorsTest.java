@@ -64,6 +64,7 @@ class ValueProcessorsTest {
         {'csv': {'field': 'a', 'separator': ' ', 'trim': true, 'target_fields': ['b', 'c', 'd']}} | {'a':'x  y'} \
         | {'a':'x  y','b':'x','d':'y'}
         {'json': {'field': 'a'}}                                            | {'a':'{}'}          | {'a':{}}
+        {'json': {'field': 'a'}}                                            | {'a':' '}           | {'a':null}
         {'json': {'field': 'a', 'add_to_root': true}}                       | {'a':'5'}           \
         | cannot add non-map fields to root of document
         """)

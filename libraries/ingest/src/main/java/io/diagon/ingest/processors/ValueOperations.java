@@ -2,6 +2,7 @@ package io.diagon.ingest.processors;
 
 import static io.diagon.error.SearchException.invalid;
 
+import com.google.common.base.CharMatcher;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.diagon.error.ErrorCode;
@@ -44,6 +45,8 @@ final class ValueOperations {
             ValueOperations::address,
             "auto",
             ValueOperations::guess);
+
+    private static final CharMatcher JSON_SPACE = CharMatcher.anyOf(" \t\r\n");
 
     private ValueOperations() {}
 
@@ -148,7 +151,9 @@ final class ValueOperations {
 
     private static @Nullable Object parse(@Nullable Object value) {
         try {
-            return value == null ? null : JsonMaps.read(ByteString.copyFromUtf8(value.toString()));
+            return value == null || JSON_SPACE.matchesAllOf(value.toString())
+                    ? null
+                    : JsonMaps.read(ByteString.copyFromUtf8(value.toString()));
         } catch (SearchException malformed) {
             throw SearchException.causedBy(
                     malformed, ErrorCode.ILLEGAL_ARGUMENT, "the value is not valid JSON [" + value + "]");
