@@ -73,20 +73,24 @@ final class CanMatchPhase {
             Set<Integer> skipped = skippedShards(plan, results, !isPreFiltered);
             run.cost().add(TimedPhase.CAN_MATCH, System.nanoTime() - start);
             PendingResult<Queried> matching = query.apply(run.with(plan.without(skipped)));
-            return isPreFiltered || skipped.isEmpty() || reportsFewShards(plan)
+            return isPreFiltered || skipped.isEmpty()
                     ? matching
                     : matching.thenStart(queried -> countAsSearched(plan, queried));
         });
     }
 
-    /** Hides that shards were skipped. They get an invalid search after all, so that each reports its failure. */
+    /**
+     * Hides that shards were skipped, where OpenSearch does not report it. They get an invalid search after all, so
+     * that each reports its failure.
+     */
     private PendingResult<Queried> countAsSearched(SearchPlan all, Queried queried) {
         SearchPlan searched = queried.run().plan();
         SearchRun run =
                 queried.run().with(new SearchPlan(all.request(), all.shards(), searched.requests(), all.skipped()));
         QueryPhase.Results results = queried.results();
         if (results.failures().stream().noneMatch(each -> each.code().status() == 400)) {
-            return PendingResult.done(new Queried(run, results, queried.startNanos()));
+            return PendingResult.done(
+                    reportsFewShards(all) ? queried : new Queried(run, results, queried.startNanos()));
         }
         SearchPlan skipped = run.plan()
                 .without(searched.shards().stream().map(PlannedShard::ordinal).collect(Collectors.toSet()));
