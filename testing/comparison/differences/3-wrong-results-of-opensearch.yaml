@@ -644,3 +644,12 @@ differences:
     why: wrong
     request: GET /_resolve/index/_all?filter_path=indices.attributes
     shows: {at: /indices/0/attributes/0, opensearch: null, diagon: open}
+
+  error-of-terms-in-batches:
+    case: '`doc_count_error_upper_bound` of `terms` with more shards than `batched_reduce_size`'
+    opensearch: takes a batch with `shard_size` terms for a shard that has left terms out
+    diagon: is the same as without batches
+    why: chance
+    request: POST /sharded/_search?batched_reduce_size=2
+    body: {"size": 0, "aggs": {"a": {"terms": {"field": "number", "size": 1, "shard_size": 5}}}}
+    shows: {at: /aggregations/a/doc_count_error_upper_bound, diagon: 0}

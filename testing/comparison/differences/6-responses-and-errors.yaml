@@ -123,7 +123,7 @@ differences:
     shows: {at: status, opensearch: 400, diagon: 200}
 
   texts-of-errors:
-    case: The `reason` and the `caused_by` of an error
+    case: The `reason` and the `caused_by` of an error, and the order of its root causes
     opensearch: name exceptions of Java
     diagon: often other texts, and fewer causes
     why: engine

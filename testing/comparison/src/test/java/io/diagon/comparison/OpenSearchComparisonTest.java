@@ -112,7 +112,8 @@ class OpenSearchComparisonTest {
                 "/random1,other,empty/_search",
                 "several",
                 SEARCHES,
-                () -> searches.next().replaceFirst("(?<=\"query\":)\\{\"exists\":\\{\"field\":\"body\"}}", exists));
+                () -> searches.next()
+                        .replaceFirst("(?<=\"query\":|\"filter\":)\\{\"exists\":\\{\"field\":\"body\"}}", exists));
     }
 
     @Test
@@ -303,8 +304,21 @@ class OpenSearchComparisonTest {
         SearchAnswers comparison = new SearchAnswers(tolerance);
         int answered = 0;
         for (int i = 0; i < count; i++) {
-            BothServers.Answers answers = servers.send("POST", path, searches.get());
-            report.add(comparison.difference(answers.theirs(), answers.ours()), answers);
+            String search = searches.get();
+            BothServers.Answers answers = servers.send("POST", path, search);
+            String difference = comparison.difference(answers.theirs(), answers.ours());
+            if (difference != null
+                    && difference.contains("doc_count_error_upper_bound")
+                    && KnownDifferences.isAvoided("error-of-terms-in-batches")) {
+                String inOneBatch = path.replaceFirst("&batched_reduce_size=\\d+", "");
+                difference =
+                        comparison.difference(servers.openSearch().send("POST", inOneBatch, search), answers.ours());
+            }
+            boolean ignoresError = "status 200 and 400".equals(difference)
+                    && search.contains("{\"match_none\":{}}")
+                    && answers.theirs().json().at("/hits/total/value").asInt(-1) == 0
+                    && KnownDifferences.isAvoided("error-beside-clause-without-matches");
+            report.add(ignoresError ? null : difference, answers);
             answered += answers.theirs().status() == 200 ? 1 : 0;
         }
         report.verify(name);

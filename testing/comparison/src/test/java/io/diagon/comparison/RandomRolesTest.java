@@ -288,7 +288,10 @@ class RandomRolesTest {
                         .map(String::valueOf)
                         .toList();
         for (String name : names) {
-            String within = NOT_COMPARED.contains(name)
+            // Without rules, the time range of a shard decides. Fewer skipped shards would reveal hidden documents.
+            boolean skipsMore = name.equals("skipped")
+                    && actual.path(name).asInt() > expected.path(name).asInt();
+            String within = NOT_COMPARED.contains(name) || skipsMore
                     ? null
                     : difference(path + '.' + name, member(expected, name), member(actual, name));
             if (within != null) {

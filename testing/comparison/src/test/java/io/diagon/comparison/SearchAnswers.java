@@ -5,6 +5,8 @@ import static io.diagon.comparison.differences.KnownDifferences.isAvoided;
 import io.diagon.comparison.differences.KnownDifferences;
 import io.diagon.migration.compare.AnswerComparison;
 import io.diagon.testing.RestClient.Response;
+import java.util.List;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -39,6 +41,7 @@ final class SearchAnswers {
         if (theirs.status() != 200) {
             boolean areEqual = isAvoided("texts-of-errors")
                     ? typeOfError(answer).equals(typeOfError(ours.json()))
+                            || typesOfError(answer).equals(typesOfError(ours.json()))
                     : answer.equals(ours.json());
             areEqual |= (ours.text().contains("Failed to parse query")
                             || theirs.text().contains("Can't parse boolean"))
@@ -52,6 +55,16 @@ final class SearchAnswers {
     static String typeOfError(JsonNode answer) {
         return answer.at("/error/type").asString("") + "/"
                 + answer.at("/error/root_cause/0/type").asString("");
+    }
+
+    /** Like {@link #typeOfError}, with the root causes of all shards in any order. */
+    private static List<Object> typesOfError(JsonNode answer) {
+        return List.of(
+                answer.at("/error/type"),
+                answer.at("/error/root_cause")
+                        .valueStream()
+                        .map(cause -> cause.path("type"))
+                        .collect(Collectors.toSet()));
     }
 
     private static boolean hasInternalError(Response response) {

@@ -46,6 +46,9 @@ public final class RandomGraphSearches extends RandomParts {
     /** The fields of the current index in which tokens of different lengths share a position. */
     private final Set<String> overlapping = new HashSet<>();
 
+    /** The fields of the current index in which one word becomes several similar tokens. */
+    private final Set<String> withGrams = new HashSet<>();
+
     public RandomGraphSearches(RandomSource random) {
         super(random);
     }
@@ -56,6 +59,7 @@ public final class RandomGraphSearches extends RandomParts {
         Map<String, Object> analyzers = new HashMap<>();
         Map<String, Object> fields = new HashMap<>();
         overlapping.clear();
+        withGrams.clear();
         filters.put("graph", Map.of("type", "synonym_graph", "synonyms", SYNONYMS));
         filters.put("flat", Map.of("type", "synonym", "synonyms", SYNONYMS));
         filters.put("german", Map.of("type", "stemmer", "language", "light_german"));
@@ -83,6 +87,9 @@ public final class RandomGraphSearches extends RandomParts {
             if (last.equals("shingle")
                     || (hasParts && !Set.of("type", "split_on_numerics").containsAll(parts.keySet()))) {
                 overlapping.add("f" + i);
+            }
+            if (last.equals("grams")) {
+                withGrams.add("f" + i);
             }
             String tokenizer = hasParts ? "whitespace" : "standard";
             String first = hasParts ? "parts" + i + ",lowercase," : "lowercase,";
@@ -166,7 +173,15 @@ public final class RandomGraphSearches extends RandomParts {
                                 field,
                                 "query",
                                 one(List.of("\"" + words(2) + "\"", "HÄU*", "Caf?", "CAFÉ~1", "NY city"))));
-            default -> field("match", field, some(4, text, operator, phrases, minimum, p("fuzziness", () -> 1)));
+            default -> {
+                Map<String, Object> match = some(4, text, operator, phrases, minimum, p("fuzziness", () -> 1));
+                boolean dropsScores = match.containsKey("fuzziness")
+                        && (withGrams.contains(field)
+                                || text.get("query").toString().contains(" "))
+                        && random.avoids("fuzzy-words-with-one-term");
+                Map<String, Object> query = field("match", field, match);
+                yield dropsScores ? Map.of("constant_score", Map.of("filter", query)) : query;
+            }
         };
     }
 
