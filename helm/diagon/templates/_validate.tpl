@@ -8,6 +8,10 @@
 {{- if not (regexMatch "^[a-z]([-a-z0-9]*[a-z0-9])?$" $fullname) -}}
 {{- $problems = append $problems (printf "objects would be named %s, but names of services must start with a letter and contain no dots: set fullnameOverride" $fullname) -}}
 {{- end -}}
+{{- /* Version 1.0 has no `notifications`. Its memory limits are too low for the new images. */ -}}
+{{- if not (hasKey $values "notifications") -}}
+{{- $problems = append $problems "the values have the defaults of an older chart: upgrade with --reset-then-reuse-values or -f, not with --reuse-values" -}}
+{{- end -}}
 {{- if eq (mod (int $values.master.replicas) 2) 0 -}}
 {{- $problems = append $problems (printf "master.replicas is %d, but an even number survives no more failures than one master less: set 1, 3 or 5" (int $values.master.replicas)) -}}
 {{- end -}}
