@@ -22,6 +22,7 @@ class ValidationTest {
 
     static Stream<Arguments> contradictions() {
         return Stream.of(
+                Arguments.of("notifications: null", "not with --reuse-values"),
                 Arguments.of("master: {replicas: 2}", "set 1, 3 or 5"),
                 Arguments.of(
                         "master: {podDisruptionBudget: {maxUnavailable: 2}}", "a majority of the masters must stay"),
