@@ -89,7 +89,9 @@ final class SearchRequestBuilder {
         requireKnown(now);
         IndexOptions indexOptions = options.indices().lenientIf(!access.isUnrestricted());
         List<ResolvedIndex> resolved = pit ? List.of() : IndexResolver.resolve(now, expression, indexOptions);
-        IndexResolver.requireValidNames(expression, indexOptions);
+        if (!indexOptions.expands()) { // otherwise the resolution has checked them
+            IndexResolver.requireValidNames(expression, indexOptions);
+        }
         List<ResolvedIndex> indices = source.readsRebuilt()
                 ? resolved.stream().map(each -> rebuilt(each, whole, access)).toList()
                 : resolved;
