@@ -25,7 +25,11 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
-/** Snapshots in a repository on the file system. Each test has a repository and an index with the same name. */
+/**
+ * Snapshots in a repository on the file system. Each test has a repository and an index with the same name.
+ *
+ * <p>The file has over 400 lines, because its cases share that setup, and a restore is the check of a snapshot.
+ */
 class SnapshotTest extends SharedClusterTest {
     private static void create(String name, int shards, int documents) throws Exception {
         send("PUT", "/_snapshot/" + name, "{\"type\": \"fs\", \"settings\": {\"location\": \"" + name + "\"}}");
