@@ -23,6 +23,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -140,11 +141,17 @@ class SupervisorTest {
     })
     void onlyAnOwnerWhoEndsTheWorkerLeavesIt(String work, ErrorCode error, boolean endsWorker) {
         long before = pidOf("other");
-        WorkerCall call = callOf("sender", work.contains("loop") ? Duration.ofMillis(300) : LONG);
-
-        assertThat(catchThrowableOfType(SearchException.class, () -> run(call, () -> work, () -> {}))
-                        .code())
-                .isEqualTo(error);
+        AtomicBoolean hasStarted = new AtomicBoolean();
+        // On a busy machine, the deadline may pass before the work begins.
+        for (Duration limit = work.contains("loop") ? Duration.ofMillis(300) : LONG;
+                !hasStarted.get();
+                limit = limit.multipliedBy(2)) {
+            WorkerCall call = callOf("sender", limit);
+            assertThat(catchThrowableOfType(
+                                    SearchException.class, () -> run(call, () -> work, () -> hasStarted.set(true)))
+                            .code())
+                    .isEqualTo(error);
+        }
         assertThat(pidOf("other") != before).isEqualTo(endsWorker);
         assertThat(pidOf("other") != pidOf("sender")).isEqualTo(endsWorker);
     }
