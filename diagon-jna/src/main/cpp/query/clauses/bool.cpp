@@ -289,6 +289,8 @@ const std::string* looked_up_field(const v1::Query& query) {
 
 bool requires_match_none(Compiler& compiler, const v1::BoolQuery& query) {
   auto is_none = [&compiler](const v1::Query& clause) { return diagon::requires_match_none(compiler, clause); };
+  if (query.must().empty() && query.filter().empty())
+    return !query.should().empty() && std::ranges::all_of(query.should(), is_none);
   return std::ranges::any_of(query.must(), is_none) || std::ranges::any_of(query.filter(), is_none);
 }
 

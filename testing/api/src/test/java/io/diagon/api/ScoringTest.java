@@ -309,6 +309,12 @@ class ScoringTest extends SharedClusterTest {
     }
 
     @Test
+    void aBoolWhoseOnlyAlternativesMatchNothingIgnoresItsOtherClauses() throws Exception {
+        assertThat(search("""
+                {"query": {"bool": {"should": {"match_none": {}}, "must_not": {"regexp": {"t": "("}}}}}""")).contains("\"hits\":[]");
+    }
+
+    @Test
     void explainsOneDocument() throws Exception {
         String fox = "{\"query\": {\"match\": {\"t\": \"fox\"}}}";
         assertThat(send("GET", "/docs/_explain/1", fox))

@@ -314,11 +314,7 @@ class OpenSearchComparisonTest {
                 difference =
                         comparison.difference(servers.openSearch().send("POST", inOneBatch, search), answers.ours());
             }
-            boolean ignoresError = "status 200 and 400".equals(difference)
-                    && search.contains("{\"match_none\":{}}")
-                    && answers.theirs().json().at("/hits/total/value").asInt(-1) == 0
-                    && KnownDifferences.isAvoided("error-beside-clause-without-matches");
-            report.add(ignoresError ? null : difference, answers);
+            report.add(difference, answers);
             answered += answers.theirs().status() == 200 ? 1 : 0;
         }
         report.verify(name);
