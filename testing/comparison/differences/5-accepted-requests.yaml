@@ -136,8 +136,8 @@ differences:
 
   exclusions-in-snapshots:
     case: A snapshot or a restore that excludes a missing index, or excludes after `_all` or a name
-    opensearch: fails, so a backup stops when an excluded index is deleted. A restore ignores `expand_wildcards`, and `allow_no_indices` for names
-    diagon: takes the other indices, and follows both options
+    opensearch: fails, so a backup stops when an excluded index is deleted. A restore ignores `expand_wildcards`
+    diagon: takes the other indices, and follows `expand_wildcards`
     why: fails
     before:
       - request: PUT /_snapshot/exclusions

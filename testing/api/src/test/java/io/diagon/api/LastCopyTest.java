@@ -167,6 +167,8 @@ class LastCopyTest extends SharedClusterTest {
         String body = "{\"indices\": \"missing\", \"expand_wildcards\": \"none\"}";
         assertThat(rest.send("POST", "/_snapshot/backup/all/_restore", body).status())
                 .isEqualTo(404);
+        rest.post("/_snapshot/backup/all/_restore", """
+                {"indices": "missing", "ignore_unavailable": true, "allow_no_indices": false}""");
     }
 
     @Test

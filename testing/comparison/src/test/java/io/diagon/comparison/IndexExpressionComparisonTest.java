@@ -249,9 +249,6 @@ class IndexExpressionComparisonTest {
                                 request.contains("/_snapshot/")
                                         && (expression.text().contains("_all")
                                                 || (excludes && expected.isRefused())
-                                                || (request.matches(".*_restore.*allow_no_indices.*")
-                                                        && actual.isRefused()
-                                                        && expected.selected.isEmpty())
                                                 || (isLess
                                                         && (excludes
                                                                 || request.matches(".*_restore.*expand_wildcards.*")))),

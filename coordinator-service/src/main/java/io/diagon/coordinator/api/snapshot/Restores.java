@@ -206,7 +206,8 @@ public final class Restores {
                         index.toBuilder().setState(IndexMetadata.State.OPEN).build())
                 .toList());
 
-        IndexOptions options = SnapshotOptions.options(body);
+        // As in OpenSearch, allow_no_indices applies only to the patterns of a restore.
+        IndexOptions options = SnapshotOptions.options(body, !Wildcards.isPattern(expression));
         List<ResolvedIndex> found = IndexResolver.resolve(
                 state, expression.startsWith("-") ? "*," + expression : expression, options, Names.WITHOUT_ALIASES);
         // Other requests may miss a single name that is not expanded. A restore would report a success.

@@ -50,7 +50,7 @@ public record SnapshotOptions(
         }
         return new SnapshotOptions(
                 indices(body),
-                options(body),
+                options(body, false),
                 body.flag("include_global_state", true),
                 body.flag("partial", false),
                 body.flag("include_security", false),
@@ -65,9 +65,10 @@ public record SnapshotOptions(
         return given.isEmpty() ? "*" : given;
     }
 
-    static IndexOptions options(Json body) {
-        IndexOptions options = new IndexOptions(
-                body.flag("ignore_unavailable", false), body.flag("allow_no_indices", true), true, false, true);
+    /** @param allowsNoIndices true overrides {@code allow_no_indices} */
+    static IndexOptions options(Json body, boolean allowsNoIndices) {
+        boolean mayBeEmpty = body.flag("allow_no_indices", true) || allowsNoIndices;
+        IndexOptions options = new IndexOptions(body.flag("ignore_unavailable", false), mayBeEmpty, true, false, true);
         IndexOptions asked = body.find("expand_wildcards")
                 .map(states -> options.expanding(
                         List.of(String.join(",", states.asTexts()).split(",", -1))))
