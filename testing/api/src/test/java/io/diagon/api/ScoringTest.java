@@ -310,8 +310,9 @@ class ScoringTest extends SharedClusterTest {
 
     @Test
     void aBoolWhoseOnlyAlternativesMatchNothingIgnoresItsOtherClauses() throws Exception {
-        assertThat(search("""
-                {"query": {"bool": {"should": {"match_none": {}}, "must_not": {"regexp": {"t": "("}}}}}""")).contains("\"hits\":[]");
+        String search = """
+                {"query": {"bool": {"should": {"match_none": {}}, "must_not": {"regexp": {"t": "("}}}}}""";
+        assertThat(search(search)).contains("\"hits\":[]");
     }
 
     @Test
