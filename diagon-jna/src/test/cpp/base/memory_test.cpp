@@ -130,27 +130,6 @@ TEST_F(MemoryTest, AnOwnerWithoutMergesLeavesMapsToOthers) {
   native_memory::set_max_maps(max_maps);
 }
 
-TEST_F(MemoryTest, AnOwnerAboveTheWholeLimitGetsNoFurtherDefinition) {
-  std::list<TemporaryDirectory> directories;
-  std::vector<diagon_shard> shards;
-  v1::ShardConfig config;
-  auto open = [&](int64_t owner) {
-    config.set_owner(owner);
-    const std::string path = directories.emplace_back().path(), encoded = config.SerializeAsString();
-    return diagon_shard_open(bytes(path), length(path), bytes(encoded), length(encoded), &shards.emplace_back());
-  };
-  constexpr auto kRefused = static_cast<int32_t>(ErrorCode::kCircuitBreaking);
-  native_memory::set_limit(1);
-  EXPECT_EQ(open(1), DIAGON_OK);
-  EXPECT_EQ(open(1), kRefused);
-  for (int64_t other : {2, 0, 0}) EXPECT_EQ(open(other), DIAGON_OK);
-  config.mutable_mapping()->set_version(2);
-  const std::string mapping = config.mapping().SerializeAsString();
-  EXPECT_EQ(diagon_shard_apply_mapping(shards[0], bytes(mapping), length(mapping)), kRefused);
-  EXPECT_EQ(diagon_shard_apply_mapping(shards.back(), bytes(mapping), length(mapping)), DIAGON_OK);
-  for (diagon_shard shard : shards) diagon_shard_close(shard);
-}
-
 TEST_F(MemoryTest, TheNamesOfCachedFieldsCount) {
   constexpr size_t kNameBytes = 100'000;
   SearchFixture fixture(nullptr, [](v1::IndexMapping& mapping) {
@@ -173,6 +152,27 @@ TEST_F(MemoryTest, TheNamesOfCachedFieldsCount) {
 }
 
 #ifndef DIAGON_SANITIZED
+
+TEST_F(MemoryTest, AnOwnerAboveTheWholeLimitGetsNoFurtherDefinition) {
+  std::list<TemporaryDirectory> directories;
+  std::vector<diagon_shard> shards;
+  v1::ShardConfig config;
+  auto open = [&](int64_t owner) {
+    config.set_owner(owner);
+    const std::string path = directories.emplace_back().path(), encoded = config.SerializeAsString();
+    return diagon_shard_open(bytes(path), length(path), bytes(encoded), length(encoded), &shards.emplace_back());
+  };
+  constexpr auto kRefused = static_cast<int32_t>(ErrorCode::kCircuitBreaking);
+  native_memory::set_limit(1);
+  EXPECT_EQ(open(1), DIAGON_OK);
+  EXPECT_EQ(open(1), kRefused);
+  for (int64_t other : {2, 0, 0}) EXPECT_EQ(open(other), DIAGON_OK);
+  config.mutable_mapping()->set_version(2);
+  const std::string mapping = config.mapping().SerializeAsString();
+  EXPECT_EQ(diagon_shard_apply_mapping(shards[0], bytes(mapping), length(mapping)), kRefused);
+  EXPECT_EQ(diagon_shard_apply_mapping(shards.back(), bytes(mapping), length(mapping)), DIAGON_OK);
+  for (diagon_shard shard : shards) diagon_shard_close(shard);
+}
 
 TEST_F(MemoryTest, OnlyLargeGuardedWorkFailsAboveTheLimitOfTheProcess) {
   auto allocate = [](size_t kilobytes) { return std::vector<std::string>(kilobytes, std::string(1024, 'x')).size(); };
