@@ -22,8 +22,8 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -41,6 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.dataformat.cbor.CBORMapper;
 
 /**
  * A request hurts only its sender, also where no limit expects it. Each test has a new sender, who begins in the shared
@@ -289,12 +290,9 @@ class PlantedFaultsTest {
     void inADecoder(String fault) {
         sender.put("/" + name, "");
         assertRefused(fault, text -> {
-            ByteArrayOutputStream cbor = new ByteArrayOutputStream();
-            cbor.writeBytes(new byte[] {(byte) 0xA1, (byte) (0x60 + text.length())}); // a map of one text
-            cbor.writeBytes((text + '\0').getBytes(StandardCharsets.US_ASCII));
             try (HttpClient http = client()) {
                 HttpResponse<String> response = http.sendAsync(
-                                gzipped("/" + name + "/_doc/1", "cbor", cbor.toByteArray())
+                                gzipped("/" + name + "/_doc/1", "cbor", cbor(text))
                                         .build(),
                                 HttpResponse.BodyHandlers.ofString())
                         .join();
@@ -370,6 +368,10 @@ class PlantedFaultsTest {
         return sender.send("POST", "/_plugins/_sql", "{\"query\": \"" + query + "\"}");
     }
 
+    private static byte[] cbor(String key) {
+        return CBORMapper.shared().writeValueAsBytes(Map.of(key, 0));
+    }
+
     private static HttpClient client() {
         return HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
@@ -393,14 +395,13 @@ class PlantedFaultsTest {
     }
 
     @Test
-    void clientsSendMillionsOfCborTagsAndLeave() {
+    void clientsStartEndlessDecodersAndLeave() {
         cluster.rest().ok("DELETE", API + "rolesmapping/" + name, "");
         sender.get("/_plugins/_security/authinfo");
         other.post("/_plugins/_sql", "{\"query\": \"SELECT 1\"}");
         List<ProcessHandle> workers = cluster.workers("coordinator-0");
-        byte[] tags = new byte[2_000_001];
-        Arrays.fill(tags, 0, tags.length - 1, (byte) 0xC6);
-        HttpRequest request = gzipped("/_plugins/_security/authinfo", "cbor", tags)
+        byte[] loop = cbor(PlantedFaults.marker("loop"));
+        HttpRequest request = gzipped("/_plugins/_security/authinfo", "cbor", loop)
                 .timeout(Duration.ofSeconds(5))
                 .build();
         try (HttpClient http = client()) {
