@@ -116,6 +116,8 @@ target_include_directories(diagon_objects SYSTEM PUBLIC ${XXHASH_INCLUDE} ${HWY_
 set(gcc_warnings $<$<CXX_COMPILER_ID:GNU>:-Wno-restrict> $<$<CXX_COMPILER_ID:GNU>:-Wno-subobject-linkage>)
 # -ffp-contract=off: scores must be the same on CPUs with and without fused multiply-add.
 target_compile_options(diagon_objects PRIVATE -ffp-contract=off -Wall -Wextra -Wshadow -Werror ${gcc_warnings} -fvisibility=hidden -fvisibility-inlines-hidden)
+# Loops without branches join booleans with & and |.
+target_compile_options(diagon_objects PRIVATE $<$<CXX_COMPILER_ID:Clang>:-Wno-bitwise-instead-of-logical>)
 target_compile_definitions(diagon_objects PUBLIC XXH_INLINE_ALL $<$<CONFIG:Asan,Tsan,Fuzz>:DIAGON_SANITIZED>)
 target_compile_definitions(diagon_objects PUBLIC $<$<NOT:$<CONFIG:Release>>:DIAGON_ASSERTIONS _GLIBCXX_ASSERTIONS>)
 target_link_libraries(diagon_objects PUBLIC diagon_proto simdjson::simdjson ICU::uc ${ZSTD_LIBRARY} ${SODIUM_LIBRARY} ${HWY_LIBRARY} Threads::Threads)

@@ -19,7 +19,7 @@ uint64_t max_maps_of_kernel() {
   uint64_t count = 0;
   return std::ifstream("/proc/sys/vm/max_map_count") >> count ? count : 65'530;
 }
-std::atomic<uint64_t> maps{0};
+std::atomic<uint64_t> map_count{0};
 std::atomic<uint64_t> maps_limit{max_maps_of_kernel() / 10 * 9};
 
 struct OwningGroup {
@@ -77,7 +77,7 @@ void MemoryOwner::admit(MemoryCategory category, uint64_t wanted) const {
 
 void MemoryOwner::admit(Resource resource, uint64_t wanted, uint64_t factor_of_index) const {
   const uint64_t limit = resource == kBytes ? native_memory::limit() : native_memory::max_maps();
-  const uint64_t total = resource == kBytes ? native_memory::total() : maps.load();
+  const uint64_t total = resource == kBytes ? native_memory::total() : map_count.load();
   const uint64_t left_by_index = (held_[resource] + wanted) / factor_of_index;
   const uint64_t needed = ((*of_group_)[resource] + wanted + left_by_index) / 4 * 5;
   if (limit == 0 || total + needed <= limit) return;
@@ -102,15 +102,15 @@ void MemoryOwner::add(Resource resource, uint64_t amount) noexcept {
 }
 
 TrackedMap::TrackedMap() {
-  if (maps++ >= native_memory::max_maps()) {
-    --maps;
+  if (map_count++ >= native_memory::max_maps()) {
+    --map_count;
     throw std::bad_alloc();
   }
   if (owner_ != nullptr) owner_->add(MemoryOwner::kMaps, 1);
 }
 
 TrackedMap::~TrackedMap() {
-  --maps;
+  --map_count;
   if (owner_ != nullptr) owner_->add(MemoryOwner::kMaps, -uint64_t{1});
 }
 
