@@ -3,6 +3,7 @@ package io.diagon.coordinator.config;
 import io.diagon.cluster.ClusterState;
 import io.diagon.config.TracingConfiguration;
 import io.diagon.coordinator.core.cluster.ClusterStateWatcher;
+import io.diagon.coordinator.core.cluster.NodeConnections;
 import io.diagon.coordinator.core.worker.FrontClient;
 import io.diagon.coordinator.core.worker.NodeMeters;
 import io.diagon.coordinator.core.worker.NodeProcesses;
@@ -87,6 +88,8 @@ public class WorkerApplication {
                 })
                 .run();
         worker.onLowMemory(beans.getBean(IngestPipelines.class)::evict);
+        beans.getBean(NodeConnections.class)
+                .warmUp(beans.getBean(ClusterStateWatcher.class).refresh());
         worker.serve(beans.getBean(Worker.Handler.class));
     }
 

@@ -2,6 +2,7 @@ package io.diagon.coordinator.core.cluster;
 
 import io.diagon.cluster.ClusterState;
 import io.diagon.protocol.cluster.Node;
+import io.diagon.protocol.cluster.NodeRole;
 import io.grpc.ConnectivityState;
 import io.grpc.ManagedChannel;
 import io.netty.channel.EventLoop;
@@ -28,6 +29,9 @@ public final class NodeConnections implements AutoCloseable {
 
     /** How long calls to a node that has left the cluster may go on. */
     private static final Duration CLOSE_DELAY = Duration.ofSeconds(2);
+
+    /** A node that hangs delays the start of a worker by this long. */
+    private static final Duration WARM_UP_LIMIT = Duration.ofSeconds(3);
 
     private final List<Function<Node, ManagedChannel>> channels;
     private final IntSupplier loop;
@@ -79,6 +83,17 @@ public final class NodeConnections implements AutoCloseable {
         }
         connection.resetBackoff();
         return connection.calls;
+    }
+
+    /**
+     * Pings one data node, and waits for any outcome. The first connection of a process loads classes for 0.4 s of CPU.
+     * At the low priority of a worker on a busy machine, that takes so long that the node would count as dead.
+     */
+    public void warmUp(ClusterState state) {
+        state.nodesWith(NodeRole.DATA).stream()
+                .findAny()
+                .ifPresent(node ->
+                        channel(node).ping(WARM_UP_LIMIT).handle((_, _) -> node).join());
     }
 
     /** Closes the channels to nodes that are not in the state. */
