@@ -79,7 +79,7 @@
     <antlr.version>4.13.2</antlr.version>
     <asm.version>9.11.1</asm.version>
     <joda-time.version>2.15.2</joda-time.version>
-    <pcollections.version>5.0.0</pcollections.version>
+    <pcollections.version>6.0.0</pcollections.version>
     <aws-sdk.version>2.61.10</aws-sdk.version>
     <h3.version>4.6.0</h3.version>
     <mustache.version>0.9.14</mustache.version>
@@ -228,7 +228,7 @@
       <dependency>
         <groupId>com.nimbusds</groupId>
         <artifactId>nimbus-jose-jwt</artifactId>
-        <version>10.11.2</version>
+        <version>11.0</version>
       </dependency>
       <dependency>
         <groupId>org.codelibs</groupId>
