@@ -24,14 +24,16 @@ import org.junit.jupiter.api.io.TempDir;
 class QuarantineTest {
     private static final String NODE = "data-node-0";
     private static final String CRASHING_LIBRARY = """
+        #define _GNU_SOURCE
+        #include <dlfcn.h>
         #include <signal.h>
         #include <stdlib.h>
         #include <unistd.h>
-        size_t ZSTD_decompressDCtx(void* c, void* d, size_t n, const void* s, size_t m) {
+        size_t ZSTD_decompress_usingDDict(void* c, void* d, size_t n, const void* s, size_t m, const void* w) {
           const char* sign = getenv("DIAGON_TEST_CRASH");
           if (sign != 0 && access(sign, F_OK) == 0) raise(SIGSEGV);
-          extern size_t ZSTD_decompress(void*, size_t, const void*, size_t);
-          return ZSTD_decompress(d, n, s, m);
+          typeof(ZSTD_decompress_usingDDict)* real = dlsym(RTLD_NEXT, "ZSTD_decompress_usingDDict");
+          return real(c, d, n, s, m, w);
         }
         """;
 
