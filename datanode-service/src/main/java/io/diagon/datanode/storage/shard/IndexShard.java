@@ -348,6 +348,11 @@ public final class IndexShard {
         lifecycle.awaitStarted(timeoutMillis);
     }
 
+    /** Fails with {@code SHARD_NOT_FOUND}, as each use of the engine does. */
+    void requireStarted() {
+        var _ = opened();
+    }
+
     private OpenedShard opened() {
         OpenedShard open = opened;
         if (open == null || state() != ShardState.STARTED) {

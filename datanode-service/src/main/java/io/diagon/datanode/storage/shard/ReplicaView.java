@@ -92,12 +92,13 @@ public final class ReplicaView {
 
     /**
      * Has the primary refresh until the view has the operations that the log has now. Fails with {@code REPLICA_BEHIND}
-     * after 30 seconds.
+     * after 30 seconds, and with {@code SHARD_NOT_FOUND} if the copy closes, as after a move.
      */
     public void catchUp() {
         long seqNo = shard.replicationState().maxSeqNo();
         for (long left = TIMEOUT.dividedBy(REPEAT); !covers(seqNo); left--) {
-            if (left == 0 || shard.state() != ShardState.STARTED) {
+            shard.requireStarted();
+            if (left == 0) {
                 throw behind("did not get the segments of its primary in time");
             }
             refreshRequest.run();

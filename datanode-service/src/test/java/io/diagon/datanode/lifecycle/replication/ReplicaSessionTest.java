@@ -17,6 +17,7 @@ import io.diagon.datanode.storage.shard.ShardStore;
 import io.diagon.datanode.storage.translog.LogRecords;
 import io.diagon.datanode.storage.translog.TermHistory;
 import io.diagon.datanode.storage.translog.Translog;
+import io.diagon.error.ErrorCode;
 import io.diagon.protocol.replication.AppendOperations;
 import io.diagon.protocol.replication.FileChunk;
 import io.diagon.protocol.replication.OfferView;
@@ -133,6 +134,14 @@ class ReplicaSessionTest {
 
         log.append(AppendOperations.getDefaultInstance());
         copy.replicaView().requireSearchable();
+    }
+
+    @Test
+    void aCopyThatClosesWhileItCatchesUpCountsAsGone() {
+        opened(1, 0).append(records(0, 5));
+        copy.replicaView().setRefreshRequest(() -> copy.close(false));
+
+        assertThatThrownBy(copy.replicaView()::catchUp).hasFieldOrPropertyWithValue("code", ErrorCode.SHARD_NOT_FOUND);
     }
 
     @Test
