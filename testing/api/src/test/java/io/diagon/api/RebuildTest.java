@@ -243,6 +243,7 @@ class RebuildTest extends SharedClusterTest {
         rest.put("/shop/_doc/1", "{\"a\": 1}");
         assertRefused("/part/_rebuild", "{}", "would lose");
         assertRefused("/shop/_rebuild", "{\"mappings\": {\"properties\": {\"b\": null}}}", "no field to remove");
+        assertRefused("/shop/_rebuild", "{\"mappings\": {\"properties\": {\"a.k\": {\"type\": \"ip\"}}}}", "no object");
         assertRefused("/shop/_rebuild", "{\"pipeline\": \"none\"}", "does not exist");
         assertRefused("/shop/_rebuild", "{\"settings\": {\"sort.field\": \"b\"}}", "unknown index sort field");
         assertRefused(

@@ -71,8 +71,13 @@ final class MappingEdit {
     private static Json withField(Json fields, String name, Json edit, boolean dotsArePaths) {
         int dot = dotsArePaths ? name.indexOf('.') : -1;
         if (dot > 0 && fields.find(name).isEmpty()) {
+            String parent = name.substring(0, dot);
+            if (!isObject(fields.find(parent).orElse(Json.EMPTY_OBJECT))) {
+                throw edit.invalid(
+                        "the field is no object; to change its multi-fields, define it again [" + parent + "]");
+            }
             Json inner = edit.under(name.substring(dot + 1)).under(PROPERTIES);
-            return withField(fields, name.substring(0, dot), inner, true);
+            return withField(fields, parent, inner, true);
         }
         Json present = fields.find(name).orElse(null);
         if (edit.isNull()) {
