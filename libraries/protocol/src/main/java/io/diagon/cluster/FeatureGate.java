@@ -185,6 +185,7 @@ public record FeatureGate(Map<String, Integer> levels) {
             Map.entry("diagon.v1.CopyProgress.missing_seq_no", 2),
             Map.entry("diagon.v1.IndexMetadata.replacements", 2),
             Map.entry("diagon.v1.IndexMetadata.epoch", 2),
+            Map.entry("diagon.v1.IndexMetadata.restore_point", 2),
             Map.entry("diagon.v1.ShardWriteService.ReadChanges", 2),
             Map.entry("diagon.v1.ShardWriteService.AwaitChanges", 2),
             // Rebuilds.

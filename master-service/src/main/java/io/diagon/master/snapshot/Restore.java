@@ -98,6 +98,12 @@ public final class Restore {
         if (restored.getRecoverySource().getShardsCount() == 0 && !source.getRemote()) {
             restored.clearRecoverySource();
         }
+        if (restored.hasRestorePoint()) {
+            restored.getRestorePointBuilder()
+                    .setUuid(index.getUuid())
+                    .setEpoch(index.getEpoch())
+                    .setMillis(nowMillis);
+        }
         return IndexCreation.add(state, restored, "NEW_INDEX_RESTORED", nowMillis);
     }
 

@@ -257,6 +257,26 @@ class ChangesTest extends SharedClusterTest {
     }
 
     @Test
+    void theTailHasTheWritesAfterARestore() {
+        rest.put("/logs/_doc/restored", "{}");
+        rest.put("/_snapshot/backup", "{\"type\": \"fs\", \"settings\": {\"location\": \"tail\"}}");
+        rest.put("/_snapshot/backup/s?wait_for_completion", "{\"indices\": \"logs\"}");
+        rest.put("/logs/_doc/lost?refresh", "{}");
+        String cursor = rest.post("/logs*/_tail", "").path("cursor").asString();
+        rest.post("/logs/_close", "");
+        for (String index : List.of("logs", "logs-copy")) {
+            rest.post(
+                    "/_snapshot/backup/s/_restore?wait_for_completion",
+                    "{\"rename_pattern\": \"logs\", \"rename_replacement\": \"%s\"}".formatted(index));
+            rest.put("/" + index + "/_doc/new?refresh", "{}");
+        }
+        rest.post("/logs/_split", "{\"settings\": {\"number_of_shards\": 2}}");
+
+        assertThat(rest.post("/logs*/_tail?since=" + cursor, "").findValuesAsString("_id"))
+                .containsExactly("new", "new");
+    }
+
+    @Test
     void anIndexSplitsItselfUnderItsReader() {
         create("orders", "\"number_of_replicas\": 0, \"auto_shard.max_size\": \"5kb\",");
         FeedReader reader = reader("orders", "now");

@@ -26,6 +26,7 @@ import io.diagon.protocol.cluster.ClusterCommand;
 import io.diagon.protocol.cluster.GlobalState;
 import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.RestoreCommand;
+import io.diagon.protocol.cluster.RestorePoint;
 import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.lifecycle.ManagedIndex;
 import io.diagon.protocol.lifecycle.Policy;
@@ -110,6 +111,9 @@ public final class Restores {
             Snapshot.Index entry = Objects.requireNonNull(entries.get(source.getName()));
             IndexMetadata.Builder restored =
                     restored(source, body).setRecoverySource(recoverySource(repository, snapshot, entry, body));
+            if (commands.state().featureLevel() >= FeatureLevels.VERSION_1_1) {
+                restored.setRestorePoint(restorePoint(entry));
+            }
             IndexMetadata index = (isRemote(body) ? asIdle(restored, repository, entry) : restored).build();
             if (!names.add(index.getName())) {
                 throw refused("several indices are renamed into the same index [" + index.getName() + "]");
@@ -309,6 +313,14 @@ public final class Restores {
             throw SearchException.invalid(
                     "invalid [" + prefix + "pattern] or its replacement: " + invalid.getMessage());
         }
+    }
+
+    /** The master adds the other fields. */
+    private static RestorePoint.Builder restorePoint(Snapshot.Index entry) {
+        return RestorePoint.newBuilder()
+                .addAllOperations(entry.getShardsList().stream()
+                        .map(shard -> shard.hasSummary() ? shard.getSummary().getCheckpoint() + 1 : 0)
+                        .toList());
     }
 
     /** With {@code partial}, a shard that the snapshot lacks starts empty. */

@@ -19,6 +19,7 @@ import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.protocol.changes.ShardPosition;
 import io.diagon.protocol.cluster.IndexMetadata;
+import io.diagon.protocol.cluster.RestorePoint;
 import io.diagon.protocol.jobs.IndexPosition;
 import io.diagon.protocol.lifecycle.Replacement;
 import io.diagon.protocol.lifecycle.Split;
@@ -169,21 +170,41 @@ public final class NewDocuments implements AutoCloseable {
     }
 
     /**
-     * Where a reader continues that wants only documents after its start. Those of a restored index are not new.
+     * Where a reader continues that wants only documents after its start. Those that a restore has brought are not new.
      * Neither are those of an old index that the reader could not see before.
      */
     public Positions resume(Positions known, long startMillis) {
-        return Positions.of(indices(), (index, shard) -> {
-            IndexPosition old = known.byName().get(index.getName());
-            long end = present.in(index, shard);
-            if (old == null || old.getCreationMillis() != index.getCreationMillis() || old.getOperationsCount() == 0) {
-                return index.getCreationMillis() < startMillis - CLOCK_SKEW.toMillis() ? end : 0;
-            }
-            int parent = shard * old.getOperationsCount() / index.getNumberOfShards();
-            return known.follow(index, true)
-                    .map(operations -> operations.get(shard))
-                    .orElseGet(() -> Math.min(end, old.getOperations(parent)));
-        });
+        long sinceMillis = startMillis - CLOCK_SKEW.toMillis();
+        return Positions.of(
+                indices(),
+                (index, shard) -> known.follow(index, true)
+                        .or(() -> afterRestore(index, sinceMillis))
+                        .map(operations -> operations.get(shard))
+                        .orElseGet(() -> estimate(known, index, shard, sinceMillis)));
+    }
+
+    /** By shard; empty unless the index was restored after the time. */
+    private static Optional<List<Long>> afterRestore(IndexMetadata index, long sinceMillis) {
+        RestorePoint point = index.getRestorePoint();
+        return point.getMillis() < sinceMillis
+                ? Optional.empty()
+                : Positions.of(List.of(IndexPosition.newBuilder()
+                                .setName(index.getName())
+                                .setUuid(point.getUuid())
+                                .setEpoch(point.getEpoch())
+                                .addAllOperations(point.getOperationsList())
+                                .build()))
+                        .follow(index, true);
+    }
+
+    /** For an index that is new to the reader, or that has lost operations. */
+    private long estimate(Positions known, IndexMetadata index, int shard, long sinceMillis) {
+        IndexPosition old = known.byName().get(index.getName());
+        long end = present.in(index, shard);
+        if (old == null || old.getCreationMillis() != index.getCreationMillis() || old.getOperationsCount() == 0) {
+            return index.getCreationMillis() < sinceMillis ? end : 0;
+        }
+        return Math.min(end, old.getOperations(shard * old.getOperationsCount() / index.getNumberOfShards()));
     }
 
     /** Searches all documents in some of the {@link #indices}. It fails unless its response is complete. */
