@@ -46,6 +46,11 @@ public final class Replacements {
         return Optional.of(all.subList(first, all.size()));
     }
 
+    /** Whether a split or a rebuild has replaced the index. The master assigns none of its copies any more. */
+    public static boolean isReplaced(IndexMetadata index) {
+        return index.getSplit().getPhase() == Split.Phase.RETIRED && index.getState() == IndexMetadata.State.OPEN;
+    }
+
     /** The rebuild that is replacing the index. */
     public static Optional<Rebuild> runningRebuild(IndexMetadata source) {
         Split split = source.getSplit();

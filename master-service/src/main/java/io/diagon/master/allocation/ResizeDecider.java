@@ -1,5 +1,6 @@
 package io.diagon.master.allocation;
 
+import io.diagon.cluster.Replacements;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.index.DocumentRouter;
 import io.diagon.protocol.cluster.AllocationDecision;
@@ -22,7 +23,7 @@ final class ResizeDecider extends AllocationDecider {
     @Override
     AllocationDecision canAllocate(AllocationRound round, MutableIndexRouting index, ShardRouting copy, Node node) {
         IndexMetadata target = index.metadata();
-        if (target.getSplit().getPhase() == Split.Phase.RETIRED && target.getState() == IndexMetadata.State.OPEN) {
+        if (Replacements.isReplaced(target)) {
             return no("a split has replaced the index");
         }
         RecoverySource from = target.getRecoverySource();

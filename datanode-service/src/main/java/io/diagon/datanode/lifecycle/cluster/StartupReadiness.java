@@ -1,6 +1,7 @@
 package io.diagon.datanode.lifecycle.cluster;
 
 import io.diagon.cluster.ClusterState;
+import io.diagon.cluster.Replacements;
 import io.diagon.cluster.ShardCopies;
 import io.diagon.cluster.ShardKey;
 import io.diagon.datanode.storage.shard.ShardState;
@@ -75,6 +76,9 @@ public final class StartupReadiness {
             if (copy.getNodeId().equals(nodeId)) {
                 return opens(copy, local.apply(key)) ? OPENING : Duration.ZERO;
             }
+        }
+        if (index.filter(Replacements::isReplaced).isPresent()) {
+            return Duration.ZERO;
         }
         boolean mayOpen = copies.stream()
                         .anyMatch(copy -> copy.getPrimary() && !copy.getNodeId().isEmpty())

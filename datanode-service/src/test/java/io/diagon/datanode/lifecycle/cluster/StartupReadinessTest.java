@@ -11,6 +11,7 @@ import io.diagon.protocol.cluster.IndexMetadata;
 import io.diagon.protocol.cluster.IndexRouting;
 import io.diagon.protocol.cluster.Node;
 import io.diagon.protocol.cluster.ShardRouting;
+import io.diagon.protocol.lifecycle.Split;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,10 @@ import org.junit.jupiter.api.Test;
 class StartupReadinessTest {
     private ShardState local = ShardState.CLOSED;
     private long now;
+    private final IndexMetadata.Builder index = IndexMetadata.newBuilder()
+            .setName("films")
+            .setUuid("films")
+            .addInSync(InSyncCopies.newBuilder().addAllocationIds("theirs"));
     private final StartupReadiness readiness =
             new StartupReadiness("self", "second", Map.of(new ShardKey("films", 0), "mine"), key -> local, () -> now);
 
@@ -66,6 +71,12 @@ class StartupReadinessTest {
     }
 
     @Test
+    void copyOfAReplacedIndexDoesNotDelayReadiness() {
+        index.getSplitBuilder().setPhase(Split.Phase.RETIRED);
+        assertThat(readiness.isReady(state("second", primary(), left()))).isTrue();
+    }
+
+    @Test
     void waitingForCopiesEnds() {
         assertThat(readiness.isReady(state("second", primary(), left()))).isFalse();
         now += Duration.ofMinutes(1).toNanos();
@@ -100,14 +111,11 @@ class StartupReadinessTest {
                 .build();
     }
 
-    private static ClusterState state(String ephemeralId, ShardRouting... copies) {
+    private ClusterState state(String ephemeralId, ShardRouting... copies) {
         return ClusterState.of(ClusterStateMessage.newBuilder()
                 .setVersion(1)
                 .addNodes(Node.newBuilder().setId("self").setEphemeralId(ephemeralId))
-                .addIndices(IndexMetadata.newBuilder()
-                        .setName("films")
-                        .setUuid("films")
-                        .addInSync(InSyncCopies.newBuilder().addAllocationIds("theirs")))
+                .addIndices(index)
                 .addRouting(IndexRouting.newBuilder().setIndexUuid("films").addAllShards(List.of(copies)))
                 .build());
     }
