@@ -65,10 +65,12 @@ class QuarantineTest {
         cluster.awaitNodes(2);
         rest.put("/poison", """
             {"settings": {"number_of_shards": 1, "number_of_replicas": 1, \
-            "unassigned.node_left.delayed_timeout": "10m"}}\
+            "unassigned.node_left.delayed_timeout": "10m"},
+             "mappings": {"dynamic": false, "properties": {"a": {"type": "long"}}}}\
             """);
         green();
-        rest.put("/poison/_doc/1?refresh=true", "{\"a\": 1}");
+        // Only the values without a column are compressed.
+        rest.put("/poison/_doc/1?refresh=true", "{\"a\": 1, \"unmapped\": \"text\"}");
         rest.post("/poison/_refresh", "");
 
         // The searches have different shapes, because crashes by searches of the same shape count once.
