@@ -170,17 +170,23 @@ public final class NewDocuments implements AutoCloseable {
     }
 
     /**
-     * Where a reader continues that wants only documents after its start. Those that a restore has brought are not new.
-     * Neither are those of an old index that the reader could not see before.
+     * Where a reader continues that wants only documents after its start. Those that a restore has brought are not new,
+     * unless they are after its position. Neither are those of an old index that the reader could not see before.
      */
     public Positions resume(Positions known, long startMillis) {
         long sinceMillis = startMillis - CLOCK_SKEW.toMillis();
-        return Positions.of(
-                indices(),
-                (index, shard) -> known.follow(index, true)
-                        .or(() -> afterRestore(index, sinceMillis))
-                        .map(operations -> operations.get(shard))
-                        .orElseGet(() -> estimate(known, index, shard, sinceMillis)));
+        return Positions.of(indices(), (index, shard) -> {
+            IndexPosition old = known.byName().get(index.getName());
+            Optional<Long> restored = afterRestore(index, sinceMillis).map(operations -> operations.get(shard));
+            long end = restored.orElseGet(() -> present.in(index, shard));
+            if (old == null || old.getCreationMillis() != index.getCreationMillis() || old.getOperationsCount() == 0) {
+                return restored.isPresent() || index.getCreationMillis() < sinceMillis ? end : 0;
+            }
+            int parent = shard * old.getOperationsCount() / index.getNumberOfShards();
+            return known.follow(index, true)
+                    .map(operations -> operations.get(shard))
+                    .orElseGet(() -> Math.min(end, old.getOperations(parent)));
+        });
     }
 
     /** By shard; empty unless the index was restored after the time. */
@@ -195,16 +201,6 @@ public final class NewDocuments implements AutoCloseable {
                                 .addAllOperations(point.getOperationsList())
                                 .build()))
                         .follow(index, true);
-    }
-
-    /** For an index that is new to the reader, or that has lost operations. */
-    private long estimate(Positions known, IndexMetadata index, int shard, long sinceMillis) {
-        IndexPosition old = known.byName().get(index.getName());
-        long end = present.in(index, shard);
-        if (old == null || old.getCreationMillis() != index.getCreationMillis() || old.getOperationsCount() == 0) {
-            return index.getCreationMillis() < sinceMillis ? end : 0;
-        }
-        return Math.min(end, old.getOperations(shard * old.getOperationsCount() / index.getNumberOfShards()));
     }
 
     /** Searches all documents in some of the {@link #indices}. It fails unless its response is complete. */
