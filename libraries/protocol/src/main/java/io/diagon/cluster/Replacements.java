@@ -74,12 +74,18 @@ public final class Replacements {
     }
 
     /**
-     * Where a reader of new documents continues after a replacement. A rebuild writes the last operations of its source
+     * Where a reader of new documents continues after the steps. A rebuild writes the last operations of its source
      * last. So the reader goes back from the switch by as many as it has not read, and may find some documents again.
      *
-     * @param positions by shard of the source: the first sequence number that the reader lacks
+     * @param positions by shard of the first source: the first sequence number that the reader lacks
      */
-    public static List<Long> resumed(List<Long> positions, Replacement step) {
+    public static List<Long> resumed(List<Long> positions, List<Replacement> steps) {
+        return steps.isEmpty()
+                ? positions
+                : resumed(resumed(positions, steps.getFirst()), steps.subList(1, steps.size()));
+    }
+
+    private static List<Long> resumed(List<Long> positions, Replacement step) {
         RebuildReport.Switch at = step.getRebuilt();
         if (positions.size() != at.getSourceEndsCount()) {
             return inherited(positions, step);

@@ -277,6 +277,24 @@ class ChangesTest extends SharedClusterTest {
     }
 
     @Test
+    void theTailHasTheUnreadDocumentsOfARebuiltIndexAfterARestore() {
+        // The new index gets one operation for these three, so its sequence numbers are lower.
+        for (int version = 0; version < 3; version++) {
+            rest.put("/logs/_doc/read?refresh", "{}");
+        }
+        String cursor = rest.post("/logs/_tail", "").path("cursor").asString();
+        rest.post("/logs/_rebuild", "{}");
+        rest.put("/logs/_doc/unread", "{}");
+        rest.put("/_snapshot/backup", "{\"type\": \"fs\", \"settings\": {\"location\": \"rebuilt\"}}");
+        rest.put("/_snapshot/backup/s?wait_for_completion", "{\"indices\": \"logs\"}");
+        rest.post("/logs/_close", "");
+        rest.post("/_snapshot/backup/s/_restore?wait_for_completion", "");
+
+        assertThat(rest.post("/logs/_tail?since=" + cursor, "").findValuesAsString("_id"))
+                .containsExactly("unread");
+    }
+
+    @Test
     void anIndexSplitsItselfUnderItsReader() {
         create("orders", "\"number_of_replicas\": 0, \"auto_shard.max_size\": \"5kb\",");
         FeedReader reader = reader("orders", "now");

@@ -29,6 +29,7 @@ import io.diagon.protocol.search.SearchContext;
 import io.diagon.protocol.search.ShardSearchRequest;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -69,6 +70,14 @@ public final class NewDocuments implements AutoCloseable {
 
         /** Calls the function for each shard of the indices. */
         public static Positions of(List<IndexMetadata> indices, ToLongBiFunction<IndexMetadata, Integer> operations) {
+            return ofIndices(
+                    indices,
+                    index -> IntStream.range(0, index.getNumberOfShards())
+                            .mapToObj(shard -> operations.applyAsLong(index, shard))
+                            .toList());
+        }
+
+        private static Positions ofIndices(List<IndexMetadata> indices, Function<IndexMetadata, List<Long>> byShard) {
             return of(Lists.transform(
                     indices,
                     index -> IndexPosition.newBuilder()
@@ -76,9 +85,7 @@ public final class NewDocuments implements AutoCloseable {
                             .setCreationMillis(index.getCreationMillis())
                             .setUuid(index.getUuid())
                             .setEpoch(index.getEpoch())
-                            .addAllOperations(IntStream.range(0, index.getNumberOfShards())
-                                    .mapToObj(shard -> operations.applyAsLong(index, shard))
-                                    .toList())
+                            .addAllOperations(byShard.apply(index))
                             .build()));
         }
 
@@ -94,13 +101,7 @@ public final class NewDocuments implements AutoCloseable {
                     .filter(steps -> known.getOperationsCount() > 0
                             && known.getEpoch() == index.getEpoch()
                             && (followsRebuilds || steps.stream().noneMatch(Replacement::hasRebuilt)))
-                    .map(steps -> {
-                        List<Long> operations = known.getOperationsList();
-                        for (Replacement step : steps) {
-                            operations = Replacements.resumed(operations, step);
-                        }
-                        return operations;
-                    })
+                    .map(steps -> Replacements.resumed(known.getOperationsList(), steps))
                     .filter(operations -> operations.size() == index.getNumberOfShards());
         }
 
@@ -175,32 +176,37 @@ public final class NewDocuments implements AutoCloseable {
      */
     public Positions resume(Positions known, long startMillis) {
         long sinceMillis = startMillis - CLOCK_SKEW.toMillis();
-        return Positions.of(indices(), (index, shard) -> {
+        return Positions.ofIndices(indices(), index -> {
+            Optional<List<Long>> restored = afterRestore(index, sinceMillis);
+            List<Long> ends = restored.or(() -> present.follow(index, false)).orElseThrow();
             IndexPosition old = known.byName().get(index.getName());
-            Optional<Long> restored = afterRestore(index, sinceMillis).map(operations -> operations.get(shard));
-            long end = restored.orElseGet(() -> present.in(index, shard));
             if (old == null || old.getCreationMillis() != index.getCreationMillis() || old.getOperationsCount() == 0) {
-                return restored.isPresent() || index.getCreationMillis() < sinceMillis ? end : 0;
+                boolean isOld = restored.isPresent() || index.getCreationMillis() < sinceMillis;
+                return isOld ? ends : Collections.nCopies(ends.size(), 0L);
             }
-            int parent = shard * old.getOperationsCount() / index.getNumberOfShards();
-            return known.follow(index, true)
-                    .map(operations -> operations.get(shard))
-                    .orElseGet(() -> Math.min(end, old.getOperations(parent)));
+            return known.follow(index, true).orElseGet(() -> atMost(ends, old, index));
         });
+    }
+
+    /** For an index that has lost operations since the position. Its replacements may come from a snapshot. */
+    private static List<Long> atMost(List<Long> ends, IndexPosition old, IndexMetadata index) {
+        List<Long> read = Replacements.resumed(
+                old.getOperationsList(),
+                index.getReplacementsList().stream()
+                        .dropWhile(step -> !step.getSourceUuid().equals(old.getUuid()))
+                        .toList());
+        return IntStream.range(0, ends.size())
+                .mapToObj(shard -> Math.min(ends.get(shard), read.get(shard * read.size() / ends.size())))
+                .toList();
     }
 
     /** By shard; empty unless the index was restored after the time. */
     private static Optional<List<Long>> afterRestore(IndexMetadata index, long sinceMillis) {
         RestorePoint point = index.getRestorePoint();
-        return point.getMillis() < sinceMillis
-                ? Optional.empty()
-                : Positions.of(List.of(IndexPosition.newBuilder()
-                                .setName(index.getName())
-                                .setUuid(point.getUuid())
-                                .setEpoch(point.getEpoch())
-                                .addAllOperations(point.getOperationsList())
-                                .build()))
-                        .follow(index, true);
+        return Replacements.since(point.getUuid(), index)
+                .filter(_ -> point.getMillis() >= sinceMillis && point.getEpoch() == index.getEpoch())
+                .map(steps -> Replacements.resumed(point.getOperationsList(), steps))
+                .filter(operations -> operations.size() == index.getNumberOfShards());
     }
 
     /** Searches all documents in some of the {@link #indices}. It fails unless its response is complete. */
