@@ -325,6 +325,12 @@ class MonitorsTest extends SharedClusterTest {
     }
 
     @Test
+    void aDocumentDoesNotCreateASystemIndexWithoutItsMapping() {
+        rest.ok("DELETE", "/.diagon-comments?ignore_unavailable", "");
+        assertThat(rest.send("PUT", "/.diagon-comments/_doc/1", "{}").status()).isEqualTo(404);
+    }
+
+    @Test
     void monitorsAreSearchedAndChangedLikeDocuments() {
         String id = create(ERRORS.formatted(BY_HAND, "", ""));
         String other = create(

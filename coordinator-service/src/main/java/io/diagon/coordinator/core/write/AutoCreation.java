@@ -54,6 +54,10 @@ record AutoCreation(ClusterStateWatcher watcher, MasterClient master) {
     /** Fails unless {@code action.auto_create_index} allows the index. */
     private CreateIndexCommand.Builder autoCreated(String index) {
         IndexNames.check(index);
+        if (IndexNames.isSystem(index)) {
+            // It would lack its mapping. The job that writes next creates it.
+            throw SearchException.noSuchIndex(index);
+        }
         AutoCreateIndex setting =
                 ClusterSettings.AUTO_CREATE_INDEX.in(watcher.current().settings());
         boolean allowed = setting.rules().stream()
