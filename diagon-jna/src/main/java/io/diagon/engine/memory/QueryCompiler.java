@@ -134,6 +134,14 @@ final class QueryCompiler {
         if (field == null) {
             return Scorer.none();
         }
+        if (field.type() == FieldType.BOOLEAN
+                && query.getValuesList().stream()
+                                .map(value -> FieldValues.docValue(field, FieldValues.plain(value)))
+                                .distinct()
+                                .count()
+                        == 1) {
+            return exact(field, query.getValues(0), boost);
+        }
         List<Scorer> any = query.getValuesList().stream()
                 .map(value -> exact(field, value, 1))
                 .toList();
