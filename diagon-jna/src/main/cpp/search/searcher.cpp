@@ -5,6 +5,7 @@
 
 #include "query/clauses/clauses.h"
 #include "query/compiler.h"
+#include "query/script/script.h"
 #include "search/top_hits.h"
 
 namespace diagon {
@@ -22,10 +23,16 @@ bool is_score_order(const google::protobuf::RepeatedPtrField<v1::SortField>& sor
 }
 
 // Whether OpenSearch scores the query for one of these aggregations. The query then keeps its boosts.
-bool asks_for_scores(const google::protobuf::RepeatedPtrField<v1::Aggregation>& aggregations) {
-  return std::ranges::any_of(aggregations, [](const v1::Aggregation& each) {
+bool asks_for_scores(const google::protobuf::RepeatedPtrField<v1::Aggregation>& aggregations,
+                     const QueryContext& context) {
+  const auto reads_score = [&](const v1::ScriptField& field) {
+    // Only the worker knows. The first test saves most scripts that round trip.
+    return field.script().source().find("_score") != std::string::npos && Script(field, context).needs_scores();
+  };
+  return std::ranges::any_of(aggregations, [&](const v1::Aggregation& each) {
     return each.has_scripted_metric() || each.has_sampler() || (each.has_top_hits() && top_hits_have_scores(each)) ||
-           (each.filters().single_bucket_type() != "global" && asks_for_scores(each.sub_aggregations()));
+           std::ranges::any_of(each.script_fields(), reads_score) ||
+           (each.filters().single_bucket_type() != "global" && asks_for_scores(each.sub_aggregations(), context));
   });
 }
 
@@ -108,7 +115,7 @@ ShardSearcher::ShardSearcher(const QueryContext& context, const v1::ShardSearchR
   Compiler compiler(context, scores_needed_);
   auto compile_query = [&] {
     if (!request.has_query()) return match_all_weight(context.snapshot, 1);
-    return !scores_needed_ && asks_for_scores(request.aggregations())
+    return !scores_needed_ && asks_for_scores(request.aggregations(), context)
                ? compiler.compile_filter(request.query(), Compiler::Boosts::kKeep)
                : compiler.compile(request.query(), 1);
   };

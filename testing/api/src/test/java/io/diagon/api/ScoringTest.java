@@ -189,12 +189,16 @@ class ScoringTest extends SharedClusterTest {
                 {"sort": "_doc", "aggs": {"a": %s}, "query": {"script_score":
                   {"query": {"match_all": {}}, "script": {"source": "1"}, "boost": 3, "min_score": 2}}}""";
         for (String aggregation : List.of(
-                "{\"top_hits\": {}}", "{\"sampler\": {}, \"aggs\": {\"b\": {\"filter\": {\"match_all\": {}}}}}")) {
+                "{\"top_hits\": {}}",
+                "{\"sampler\": {}, \"aggs\": {\"b\": {\"filter\": {\"match_all\": {}}}}}",
+                "{\"max\": {\"script\": \"_score\"}}")) {
             assertThat(send("POST", "/boosted/_search", search.formatted(aggregation)))
                     .doesNotContain("\"value\":0");
         }
-        assertThat(send("POST", "/boosted/_search", search.formatted("{\"top_hits\": {\"sort\": \"_doc\"}}")))
-                .contains("\"value\":0");
+        for (String aggregation : List.of("{\"top_hits\": {\"sort\": \"_doc\"}}", "{\"max\": {\"script\": \"1\"}}")) {
+            assertThat(send("POST", "/boosted/_search", search.formatted(aggregation)))
+                    .contains("\"value\":0");
+        }
     }
 
     @Test
