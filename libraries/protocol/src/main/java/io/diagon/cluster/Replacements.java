@@ -80,12 +80,14 @@ public final class Replacements {
      * @param positions by shard of the first source: the first sequence number that the reader lacks
      */
     public static List<Long> resumed(List<Long> positions, List<Replacement> steps) {
-        return steps.isEmpty()
-                ? positions
-                : resumed(resumed(positions, steps.getFirst()), steps.subList(1, steps.size()));
+        List<Long> reached = positions;
+        for (Replacement step : steps) {
+            reached = after(step, reached);
+        }
+        return reached;
     }
 
-    private static List<Long> resumed(List<Long> positions, Replacement step) {
+    private static List<Long> after(Replacement step, List<Long> positions) {
         RebuildReport.Switch at = step.getRebuilt();
         if (positions.size() != at.getSourceEndsCount()) {
             return inherited(positions, step);

@@ -97,12 +97,7 @@ public final class NewDocuments implements AutoCloseable {
         /** By shard; empty if the index does not continue a known one. */
         private Optional<List<Long>> follow(IndexMetadata index, boolean followsRebuilds) {
             IndexPosition known = byName.getOrDefault(index.getName(), IndexPosition.getDefaultInstance());
-            return Replacements.since(known.getUuid(), index)
-                    .filter(steps -> known.getOperationsCount() > 0
-                            && known.getEpoch() == index.getEpoch()
-                            && (followsRebuilds || steps.stream().noneMatch(Replacement::hasRebuilt)))
-                    .map(steps -> Replacements.resumed(known.getOperationsList(), steps))
-                    .filter(operations -> operations.size() == index.getNumberOfShards());
+            return continued(known.getUuid(), known.getEpoch(), known.getOperationsList(), index, followsRebuilds);
         }
 
         /** The old index of a rebuild, while it exists and has operations after these positions; or else the index. */
@@ -178,7 +173,8 @@ public final class NewDocuments implements AutoCloseable {
         long sinceMillis = startMillis - CLOCK_SKEW.toMillis();
         return Positions.ofIndices(indices(), index -> {
             Optional<List<Long>> restored = afterRestore(index, sinceMillis);
-            List<Long> ends = restored.or(() -> present.follow(index, false)).orElseThrow();
+            List<Long> ends =
+                    restored.orElse(present.byName().get(index.getName()).getOperationsList());
             IndexPosition old = known.byName().get(index.getName());
             if (old == null || old.getCreationMillis() != index.getCreationMillis() || old.getOperationsCount() == 0) {
                 boolean isOld = restored.isPresent() || index.getCreationMillis() < sinceMillis;
@@ -203,10 +199,19 @@ public final class NewDocuments implements AutoCloseable {
     /** By shard; empty unless the index was restored after the time. */
     private static Optional<List<Long>> afterRestore(IndexMetadata index, long sinceMillis) {
         RestorePoint point = index.getRestorePoint();
-        return Replacements.since(point.getUuid(), index)
-                .filter(_ -> point.getMillis() >= sinceMillis && point.getEpoch() == index.getEpoch())
-                .map(steps -> Replacements.resumed(point.getOperationsList(), steps))
-                .filter(operations -> operations.size() == index.getNumberOfShards());
+        return continued(point.getUuid(), point.getEpoch(), point.getOperationsList(), index, true)
+                .filter(_ -> point.getMillis() >= sinceMillis);
+    }
+
+    /** By shard; empty unless the index continues the one with the uuid, in the same epoch. */
+    private static Optional<List<Long>> continued(
+            String uuid, int epoch, List<Long> operations, IndexMetadata index, boolean followsRebuilds) {
+        return Replacements.since(uuid, index)
+                .filter(steps -> !operations.isEmpty()
+                        && epoch == index.getEpoch()
+                        && (followsRebuilds || steps.stream().noneMatch(Replacement::hasRebuilt)))
+                .map(steps -> Replacements.resumed(operations, steps))
+                .filter(resumed -> resumed.size() == index.getNumberOfShards());
     }
 
     /** Searches all documents in some of the {@link #indices}. It fails unless its response is complete. */
