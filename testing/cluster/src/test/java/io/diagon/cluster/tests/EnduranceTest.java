@@ -283,9 +283,10 @@ class EnduranceTest {
         rest.put("/*/_settings", """
                 {"number_of_replicas": 0,
                  "routing.allocation": {"exclude._name": null, "require._name": "data-node-0"}}""");
+        // The settings do not reach the index of the jobs. The balancer moves it to the empty nodes.
         Poll.until(
                 "all shards have moved",
-                () -> rest.text("GET", "/_cat/shards?h=node", "")
+                () -> rest.text("GET", "/_cat/shards/*,-.*?h=node", "")
                         .lines()
                         .allMatch(node -> node.strip().equals("data-node-0")));
         // A shard that needs no merge would have two blobs: its old segment, and a manifest with the new settings.
