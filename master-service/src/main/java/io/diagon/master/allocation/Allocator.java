@@ -9,6 +9,7 @@ import io.diagon.protocol.cluster.IndexRouting;
 import io.diagon.protocol.cluster.NodeRole;
 import io.diagon.protocol.cluster.RerouteCommand;
 import io.diagon.protocol.cluster.RerouteResponse;
+import io.diagon.protocol.cluster.ShardRouting;
 import io.diagon.protocol.record.ClusterRecord;
 import io.diagon.settings.ShardRuleSettings;
 import java.util.List;
@@ -54,6 +55,21 @@ public final class Allocator {
         public List<ClusterRecord> records() {
             return List.of(Decision.put(index), Decision.put(routing));
         }
+    }
+
+    /**
+     * The records of an index that has lost copies. They also promote the replicas of lost primaries. After a separate
+     * entry for that, the index would be red for a moment, and reads of its primaries would fail.
+     *
+     * @param before the metadata in the cluster state
+     * @param index the metadata after the loss
+     * @param shards all copies after the loss
+     */
+    public static List<ClusterRecord> afterLoss(IndexMetadata before, IndexMetadata index, List<ShardRouting> shards) {
+        MutableIndexRouting routing = new MutableIndexRouting(index, shards, new ShardCounts(ClusterReports.NONE));
+        PrimaryShardAllocator.promoteReplicas(routing);
+        Change change = routing.change().orElseGet(() -> new Change(index, RoutingChanges.routing(index, shards)));
+        return change.index().equals(before) ? List.of(Decision.put(change.routing())) : change.records();
     }
 
     /** Runs one round, and returns the changes by index. The caller commits them. */

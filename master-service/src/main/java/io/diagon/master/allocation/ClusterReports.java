@@ -27,6 +27,9 @@ public record ClusterReports(
         Map<ShardKey, Double> loads,
         Map<String, Double> nodeLoads,
         Map<String, Long> oldDefinitionBytes) {
+    /** Before any node has reported. */
+    public static final ClusterReports NONE = new Builder().build(new WriteRates(), 0);
+
     /** The averages count as at least this much, so that small and quiet shards are balanced by their number. */
     private static final double MIN_AVERAGE_BYTES = 1 << 30;
 

@@ -23,13 +23,18 @@ final class PrimaryShardAllocator {
     record CopyOnDisk(String allocationId, String nodeId) {}
 
     static void run(AllocationRound round) {
-        round.forEachIndex(index -> {
-            for (ShardRouting copy : List.copyOf(index.shards())) {
-                if (copy.getPrimary() && copy.getState() == ShardRouting.State.UNASSIGNED) {
-                    allocate(round, index, copy);
-                }
-            }
-        });
+        round.forEachIndex(index -> unassignedPrimaries(index).forEach(primary -> allocate(round, index, primary)));
+    }
+
+    /** Replaces each lost primary that has an assigned in-sync replica. */
+    static void promoteReplicas(MutableIndexRouting index) {
+        unassignedPrimaries(index).forEach(primary -> promoteReplica(index, primary));
+    }
+
+    private static List<ShardRouting> unassignedPrimaries(MutableIndexRouting index) {
+        return index.shards().stream()
+                .filter(copy -> copy.getPrimary() && copy.getState() == ShardRouting.State.UNASSIGNED)
+                .toList();
     }
 
     private static void allocate(AllocationRound round, MutableIndexRouting index, ShardRouting primary) {

@@ -130,6 +130,7 @@ final class RerouteCommands {
                 copy,
                 lost -> RoutingChanges.unassign(
                         lost, "REROUTE_CANCELLED", "node [" + node.getName() + "]", round.nowMillis())));
+        PrimaryShardAllocator.promoteReplicas(index);
         return List.of(done(step, "the allocation of shard " + copy.getShard() + " is cancelled"));
     }
 

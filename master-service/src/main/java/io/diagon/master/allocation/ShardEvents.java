@@ -127,7 +127,6 @@ public final class ShardEvents {
         if (!reportedByOwnNode) {
             requirePrimary(state, index, number, command.getPrimaryTerm());
         }
-        List<ClusterRecord> records = new ArrayList<>();
         boolean hasOtherActiveCopy = state.copies(index.getUuid(), number)
                 .anyMatch(other -> ShardCopies.isActive(other)
                         && !other.getAllocationId().equals(command.getAllocationId())
@@ -143,15 +142,12 @@ public final class ShardEvents {
                         "the only in-sync copy cannot be removed [" + command.getAllocationId() + "]");
             }
         }
-        if (!remaining.equals(inSync)) {
-            records.add(
-                    Decision.put(index.toBuilder().setInSync(number, remaining).build()));
+        IndexMetadata after = index.toBuilder().setInSync(number, remaining).build();
+        if (copy.isEmpty()) {
+            return remaining.equals(inSync) ? Decision.NOTHING : Decision.of(Decision.put(after));
         }
-        if (copy.isPresent()) {
-            records.add(Decision.put(RoutingChanges.routing(
-                    index, removeFailed(state.shards(index.getUuid()), copy.get(), command, nowMillis))));
-        }
-        return new Decision(records);
+        List<ShardRouting> shards = removeFailed(state.shards(index.getUuid()), copy.get(), command, nowMillis);
+        return new Decision(Allocator.afterLoss(index, after, shards));
     }
 
     private static void requirePrimary(ClusterState state, IndexMetadata index, int number, long term) {

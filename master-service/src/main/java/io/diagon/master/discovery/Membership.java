@@ -5,6 +5,7 @@ import io.diagon.cluster.ClusterState;
 import io.diagon.cluster.FeatureLevels;
 import io.diagon.cluster.Incarnations;
 import io.diagon.cluster.ShardCopies;
+import io.diagon.master.allocation.Allocator;
 import io.diagon.master.allocation.RoutingChanges;
 import io.diagon.master.state.Decision;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -181,10 +182,7 @@ public final class Membership {
                         copy,
                         lost -> RoutingChanges.unassign(lost, reason, "node [" + nodeId + "]", nowMillis));
             }
-            if (!inSync.getInSyncList().equals(index.getInSyncList())) {
-                records.add(Decision.put(inSync.build()));
-            }
-            records.add(Decision.put(RoutingChanges.routing(index, shards)));
+            records.addAll(Allocator.afterLoss(index, inSync.build(), shards));
         }
         return records;
     }

@@ -37,7 +37,7 @@ public final class NodeRegistry {
     private final Map<String, Heartbeat> heartbeats = new ConcurrentHashMap<>();
     private Map<String, Heartbeat> reported = Map.of();
     private final WriteRates writeRates = new WriteRates();
-    private ClusterReports reports = new ClusterReports.Builder().build(writeRates, 0);
+    private ClusterReports reports = ClusterReports.NONE;
 
     /**
      * How long a node may send no heartbeat before it is removed from the cluster. A process that ends closes its

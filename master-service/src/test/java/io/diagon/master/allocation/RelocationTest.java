@@ -165,7 +165,7 @@ class RelocationTest {
         apply(Membership.left(state, "a", 5));
 
         assertThat(copies()).hasSize(2);
-        assertThat(state.primary(INDEX, 0).orElseThrow().getState()).isEqualTo(ShardRouting.State.UNASSIGNED);
+        assertThat(state.primary(INDEX, 0).orElseThrow().getAllocationId()).isEqualTo("R");
         assertThat(inSync()).as("the copies with the data stay known").contains("P", "R", "T");
     }
 

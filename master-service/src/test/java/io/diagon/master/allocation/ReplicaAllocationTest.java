@@ -33,6 +33,8 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Tests how replicas are allocated, promoted and replaced. The file has over 400 lines because all tests drive the same
@@ -79,14 +81,20 @@ class ReplicaAllocationTest {
         assertThat(replica(0).getState()).isEqualTo(ShardRouting.State.UNASSIGNED);
     }
 
-    @Test
-    void promotesAnInSyncReplicaInANewTerm() {
+    @ParameterizedTest
+    @ValueSource(strings = {"left", "restarted", "failed"})
+    void theLossOfAPrimaryPromotesAnInSyncReplicaInANewTerm(String loss) {
         cluster(2, 1, 1);
         startAll();
         ShardRouting replica = replica(0);
+        String node = primary(0).getNodeId();
 
-        apply(Membership.left(state, primary(0).getNodeId(), now));
-        allocate();
+        apply(
+                switch (loss) {
+                    case "left" -> Membership.left(state, node, now);
+                    case "restarted" -> Membership.joined(state, node(node, "second"), now);
+                    default -> ShardEvents.failed(state, failed(primary(0), 0), now);
+                });
 
         assertThat(primary(0).getAllocationId()).isEqualTo(replica.getAllocationId());
         assertThat(primary(0).getState()).isEqualTo(ShardRouting.State.STARTED);

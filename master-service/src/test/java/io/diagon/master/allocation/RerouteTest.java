@@ -119,7 +119,6 @@ class RerouteTest {
 
         ShardRouting replica = replica();
         reroute(step(Step.Type.CANCEL).setNodeId(node).setAllowPrimary(true));
-        cluster.allocate();
 
         assertThat(cluster.primary("films", 0).getAllocationId()).isEqualTo(replica.getAllocationId());
     }
