@@ -120,7 +120,8 @@ final class DocumentClients implements AutoCloseable {
         int status = response == null ? 503 : response.status();
         Outcome outcome = outcome(kind, status, response);
         Stamp stamp = null;
-        if (outcome == Outcome.DONE && response != null && (kind != Kind.DELETE || status == 200)) {
+        // A deletion with status 404 has a stamp too. The coordinator may have repeated one that found the document.
+        if (outcome == Outcome.DONE && response != null) {
             JsonNode json = response.json();
             stamp = new Stamp(
                     json.get("_seq_no").asLong(),
