@@ -173,8 +173,8 @@ public final class NewDocuments implements AutoCloseable {
         long sinceMillis = startMillis - CLOCK_SKEW.toMillis();
         return Positions.ofIndices(indices(), index -> {
             Optional<List<Long>> restored = afterRestore(index, sinceMillis);
-            List<Long> ends =
-                    restored.orElse(present.byName().get(index.getName()).getOperationsList());
+            IndexPosition now = Objects.requireNonNull(present.byName().get(index.getName()));
+            List<Long> ends = restored.orElse(now.getOperationsList());
             IndexPosition old = known.byName().get(index.getName());
             if (old == null || old.getCreationMillis() != index.getCreationMillis() || old.getOperationsCount() == 0) {
                 boolean isOld = restored.isPresent() || index.getCreationMillis() < sinceMillis;
