@@ -113,11 +113,11 @@ ShardSearcher::ShardSearcher(const QueryContext& context, const v1::ShardSearchR
   scores_needed_ |= request.has_min_score();
 
   Compiler compiler(context, scores_needed_);
+  const bool keeps_boosts = request.has_query() && !scores_needed_ && asks_for_scores(request.aggregations(), context);
   auto compile_query = [&] {
     if (!request.has_query()) return match_all_weight(context.snapshot, 1);
-    return !scores_needed_ && asks_for_scores(request.aggregations(), context)
-               ? compiler.compile_filter(request.query(), Compiler::Boosts::kKeep)
-               : compiler.compile(request.query(), 1);
+    return keeps_boosts ? compiler.compile_filter(request.query(), Compiler::Boosts::kKeep)
+                        : compiler.compile(request.query(), 1);
   };
   weight_ = compile_query();
   if (request.aggregations_size() > 0) {
