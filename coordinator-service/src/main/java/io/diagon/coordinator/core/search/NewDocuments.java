@@ -199,8 +199,9 @@ public final class NewDocuments implements AutoCloseable {
     /** By shard; empty unless the index was restored after the time. */
     private static Optional<List<Long>> afterRestore(IndexMetadata index, long sinceMillis) {
         RestorePoint point = index.getRestorePoint();
-        return continued(point.getUuid(), point.getEpoch(), point.getOperationsList(), index, true)
-                .filter(_ -> point.getMillis() >= sinceMillis);
+        return point.getMillis() < sinceMillis
+                ? Optional.empty()
+                : continued(point.getUuid(), point.getEpoch(), point.getOperationsList(), index, true);
     }
 
     /** By shard; empty unless the index continues the one with the uuid, in the same epoch. */
