@@ -66,10 +66,18 @@ public final class Allocator {
      * @param shards all copies after the loss
      */
     public static List<ClusterRecord> afterLoss(IndexMetadata before, IndexMetadata index, List<ShardRouting> shards) {
+        Change change =
+                promotions(index, shards).orElseGet(() -> new Change(index, RoutingChanges.routing(index, shards)));
+        return change.index().equals(before) ? List.of(Decision.put(change.routing())) : change.records();
+    }
+
+    private static Optional<Change> promotions(IndexMetadata index, List<ShardRouting> shards) {
+        if (PrimaryShardAllocator.unassignedPrimaries(shards).isEmpty()) {
+            return Optional.empty();
+        }
         MutableIndexRouting routing = new MutableIndexRouting(index, shards, new ShardCounts(ClusterReports.NONE));
         PrimaryShardAllocator.promoteReplicas(routing);
-        Change change = routing.change().orElseGet(() -> new Change(index, RoutingChanges.routing(index, shards)));
-        return change.index().equals(before) ? List.of(Decision.put(change.routing())) : change.records();
+        return routing.change();
     }
 
     /** Runs one round, and returns the changes by index. The caller commits them. */

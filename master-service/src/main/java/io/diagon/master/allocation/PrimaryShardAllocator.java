@@ -23,21 +23,23 @@ final class PrimaryShardAllocator {
     record CopyOnDisk(String allocationId, String nodeId) {}
 
     static void run(AllocationRound round) {
-        round.forEachIndex(index -> unassignedPrimaries(index).forEach(primary -> allocate(round, index, primary)));
+        round.forEachIndex(
+                index -> unassignedPrimaries(index.shards()).forEach(primary -> allocate(round, index, primary)));
     }
 
     /** Replaces each lost primary that has an assigned in-sync replica. */
     static void promoteReplicas(MutableIndexRouting index) {
-        unassignedPrimaries(index).forEach(primary -> promoteReplica(index, primary));
+        unassignedPrimaries(index.shards()).forEach(primary -> promoteReplica(index, primary));
     }
 
-    private static List<ShardRouting> unassignedPrimaries(MutableIndexRouting index) {
-        return index.shards().stream()
+    static List<ShardRouting> unassignedPrimaries(List<ShardRouting> shards) {
+        return shards.stream()
                 .filter(copy -> copy.getPrimary() && copy.getState() == ShardRouting.State.UNASSIGNED)
                 .toList();
     }
 
     private static void allocate(AllocationRound round, MutableIndexRouting index, ShardRouting primary) {
+        // The entry of a loss has promoted the replica already, unless a master of version 1.0 wrote it.
         if (promoteReplica(index, primary) || Snapshots.awaitsScan(round.state(), index.metadata())) {
             return;
         }
