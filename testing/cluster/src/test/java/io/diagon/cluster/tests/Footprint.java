@@ -27,7 +27,10 @@ final class Footprint {
         jcmd(pid, "GC.run");
     }
 
-    /** @param report gets the live objects, the threads and the open files, which explain a leak */
+    /**
+     * @param report gets the threads, the open files and the live objects, which explain a leak. It also gets the
+     *     statistics of malloc and of compiled code, which tell a leak from fragmentation
+     */
     static Map<String, Long> of(long pid, Path report) throws IOException {
         String objects = jcmd(pid, "GC.class_histogram");
         jcmd(pid, "System.trim_native_heap");
@@ -36,7 +39,8 @@ final class Footprint {
         String files = list("ls -l /proc/%d/fd; grep /indices/ /proc/%1$d/maps".formatted(pid));
         // The JVM bounds the carriers of virtual threads, and retires them slowly. A virtual thread is on the heap.
         String threads = list("sort /proc/%d/task/*/comm | grep -v ForkJoinPool".formatted(pid));
-        Files.writeString(report, threads + files + objects);
+        String nativeMemory = jcmd(pid, "System.native_heap_info") + jcmd(pid, "Compiler.codecache");
+        Files.writeString(report, threads + files + objects + nativeMemory);
         return Map.of(
                 "heap KiB",
                 number(objects, "\nTotal +\\d+") >> 10,
