@@ -106,6 +106,7 @@ class ConsoleTest {
             String monitors = "/_plugins/_alerting/monitors/";
             String id = rest.post(monitors + "_search", "").findValue("_id").asString();
             rest.post(monitors + id + "/_execute", ""); // its first period may end in five minutes
+            Poll.until("the message arrives", () -> !receiver.accepted("ops").isEmpty());
             assertThat(receiver.accepted("ops").getFirst()).startsWith("1 hits between");
             browser.click(".alert-list button", "Acknowledge");
             browser.await(".alert-list .badge", "Acknowledged");
@@ -113,8 +114,8 @@ class ConsoleTest {
             browser.click("dialog button.primary", "Delete");
             browser.await(".alert-list .badge", "Deleted");
             assertThat(browser.takeErrors()).isEmpty();
+            ClusterContents.awaitEndOfJobs(rest); // a waiting message needs the receiver
         } finally {
-            ClusterContents.awaitEndOfJobs(rest);
             rest.ok("DELETE", "/shop,.diagon-*?expand_wildcards=all", "");
         }
     }
