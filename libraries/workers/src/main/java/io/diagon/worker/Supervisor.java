@@ -2,6 +2,7 @@ package io.diagon.worker;
 
 import com.google.common.cache.Cache;
 import com.google.common.cache.CacheBuilder;
+import com.google.common.util.concurrent.Uninterruptibles;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
@@ -13,10 +14,14 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
@@ -54,6 +59,15 @@ public final class Supervisor implements AutoCloseable {
     private final LongAdder failures = new LongAdder();
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("supervisor").daemon().factory());
+    /** A process inherits the priority of the thread that starts it, and that of a caller may have been lowered. */
+    private final ThreadPoolExecutor starter = new ThreadPoolExecutor(
+            1,
+            1,
+            0,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            Thread.ofPlatform().name("worker-starter").daemon().factory());
+
     private @Nullable Path directory;
     private int starts;
     private boolean keepsReady;
@@ -69,6 +83,7 @@ public final class Supervisor implements AutoCloseable {
         this.command = command;
         this.shared = new Slot(heapBytes);
         this.quarantine = new Slot(quarantineHeapBytes);
+        starter.prestartCoreThread();
     }
 
     /** Starts the shared worker now, and again after each end. Does not wait for it. */
@@ -217,6 +232,7 @@ public final class Supervisor implements AutoCloseable {
     @Override
     public synchronized void close() {
         timer.shutdownNow();
+        starter.shutdown();
         shared.stop();
         quarantine.stop();
         if (directory != null) {
@@ -238,9 +254,10 @@ public final class Supervisor implements AutoCloseable {
             WorkerProcess current = worker;
             if (current == null) {
                 try {
-                    current = new WorkerProcess(
-                            command, directory().resolve(Integer.toString(++starts)), heapBytes, equals(quarantine));
-                } catch (IOException failure) {
+                    Path socket = directory().resolve(Integer.toString(++starts));
+                    current = Objects.requireNonNull(Uninterruptibles.getUninterruptibly(
+                            starter.submit(() -> new WorkerProcess(command, socket, heapBytes, equals(quarantine)))));
+                } catch (IOException | ExecutionException failure) {
                     throw new SearchException(
                             ErrorCode.WORKER_UNAVAILABLE, "a worker cannot start [" + name + "]: " + failure, failure);
                 }

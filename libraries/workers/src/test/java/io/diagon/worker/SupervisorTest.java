@@ -8,6 +8,7 @@ import com.google.protobuf.ByteString;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
 import io.diagon.memory.CurrentUser;
+import io.diagon.memory.KernelThread;
 import io.diagon.memory.Ledger;
 import io.diagon.memory.MemoryProbe;
 import io.diagon.testing.Poll;
@@ -196,7 +197,14 @@ class SupervisorTest {
     }
 
     @Test
-    void aLibraryLoadsOnceAtThePriorityOfTheNodeAndCallsRunBelowIt() {
+    void aLibraryLoadsOnceAtThePriorityOfTheNodeAndCallsRunBelowIt() throws InterruptedException {
+        Thread.ofPlatform()
+                .start(() -> {
+                    KernelThread.current().lowerPriority(); // as a long task of the node
+                    pidOf("sender");
+                })
+                .join();
+
         for (int call = 0; call < 2; call++) {
             String priorities = supervisor.call(callOf("sender", LONG), socket -> {
                 socket.send(ByteString.copyFromUtf8("load"));
