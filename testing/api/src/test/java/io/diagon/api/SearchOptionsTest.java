@@ -32,6 +32,19 @@ class SearchOptionsTest extends SharedClusterTest {
     }
 
     @Test
+    void readsWaitForTheFirstStartOfAShard() throws Exception {
+        for (int i = 0; i < 5; i++) {
+            send("PUT", "/new-" + i + "?wait_for_active_shards=0", "{\"settings\": {\"number_of_shards\": 8}}");
+            assertThat(send("GET", "/new-" + i + "/_search?allow_partial_search_results=false", ""))
+                    .contains("\"successful\":8");
+            send("DELETE", "/new-" + i, "");
+            send("PUT", "/new-" + i + "?wait_for_active_shards=0", "{\"settings\": {\"number_of_shards\": 8}}");
+            assertThat(send("GET", "/new-" + i + "/_mget", "{\"ids\": [1, 2, 3]}"))
+                    .doesNotContain("error");
+        }
+    }
+
+    @Test
     void anInvalidNameIsRejectedAlsoWithoutWildcards() {
         for (String path : List.of("/_a/_search", "/_a/_search_shards", "/_cluster/health/_a", "/_cat/indices/_a")) {
             assertThatThrownBy(() -> send("GET", path + "?expand_wildcards=none", ""))

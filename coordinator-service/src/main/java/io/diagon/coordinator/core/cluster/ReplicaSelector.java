@@ -13,6 +13,7 @@ import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
 import java.net.UnknownHostException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -34,6 +35,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ReplicaSelector {
     private static final int MAX_SCANNED_COPIES = 32;
+    /** Reads wait for a new index up to this age. If no node can take it, all searches of its patterns wait too. */
+    private static final Duration FIRST_START_TIME = Duration.ofSeconds(5);
 
     private final NodeLoad load;
     private final Predicate<Node> isLocal;
@@ -80,15 +83,20 @@ public final class ReplicaSelector {
                     new ShardKey(indexUuid, shard), key -> orderedCopies(indexUuid, shard));
         }
 
-        /** Whether a read that finds no working copy waits, because the shard is idle and starts on any node. */
-        public boolean awaitsFailover(String indexUuid, int shard) {
-            IndexMetadata index = ifIdle(indexUuid, shard);
-            return index != null
-                    && (!copies(indexUuid, shard).isEmpty()
-                            || state.primary(indexUuid, shard)
-                                    .filter(copy ->
-                                            Uploads.isFailingOver(state, index, copy, System.currentTimeMillis()))
-                                    .isPresent());
+        /** Whether a read that finds no working copy waits, because the shard is new, or is idle and fails over. */
+        public boolean awaitsStart(String indexUuid, int shard) {
+            IndexMetadata index = state.indexByUuid(indexUuid).orElse(null);
+            if (index == null) {
+                return false;
+            }
+            if (Uploads.isIdle(index, shard)) {
+                return !copies(indexUuid, shard).isEmpty()
+                        || state.primary(indexUuid, shard)
+                                .filter(copy -> Uploads.isFailingOver(state, index, copy, System.currentTimeMillis()))
+                                .isPresent();
+            }
+            return ShardCopies.inSyncIds(index, shard).isEmpty()
+                    && System.currentTimeMillis() - index.getCreationMillis() < FIRST_START_TIME.toMillis();
         }
 
         private @Nullable IndexMetadata ifIdle(String indexUuid, int shard) {

@@ -199,7 +199,7 @@ public final class DocumentReader {
             ReplicaSelector.Selection selection = selector.selection(state, options.preference());
             ShardId id = shard.id();
             return shard.withCopies(
-                    copies(state, selection, id, isRetry), selection.awaitsFailover(id.getIndexUuid(), id.getNumber()));
+                    copies(state, selection, id, isRetry), selection.awaitsStart(id.getIndexUuid(), id.getNumber()));
         }
 
         /**
@@ -259,7 +259,7 @@ public final class DocumentReader {
             ShardFanOut<ShardDocuments> fanOut = new ShardFanOut<>(
                     group -> cancellation.add(client.get(group.node(), request(group), timeout(group))),
                     this::decode,
-                    shard -> locate(shard.awaitsFailover() ? watcher.current() : watcher.refresh(), shard, true),
+                    shard -> locate(shard.awaitsStart() ? watcher.current() : watcher.refresh(), shard, true),
                     null,
                     tracked,
                     memory);

@@ -14,13 +14,13 @@ import java.util.Map;
  *
  * @param ordinal position among all shards of the request; breaks ties between equal hits
  * @param copies the nodes to try, in this order; empty: no copy is available
- * @param awaitsFailover whether the shard soon starts on another node if these copies are lost. A node may have
+ * @param awaitsStart whether the shard soon starts on a node if it has no copy, or loses these. A node may have
  *     thousands of such shards, so their retries use the known cluster state and ask no master.
  * @param readerId the reader of a point in time; empty: the current reader
  * @param variant index into {@link SearchPlan#requests}
  */
 public record PlannedShard(
-        int ordinal, ShardId id, List<Node> copies, boolean awaitsFailover, String readerId, int variant) {
+        int ordinal, ShardId id, List<Node> copies, boolean awaitsStart, String readerId, int variant) {
     /** The shards that one call requests from one node. All of them get the same request. */
     public record NodeGroup(Node node, int variant, List<PlannedShard> shards) {
         /** The shards in their wire form, in the same order. */
@@ -66,10 +66,10 @@ public record PlannedShard(
 
     /** A copy for another position among the shards of a request. */
     public PlannedShard withOrdinal(int other) {
-        return new PlannedShard(other, id, copies, awaitsFailover, readerId, variant);
+        return new PlannedShard(other, id, copies, awaitsStart, readerId, variant);
     }
 
-    /** The same shard with other nodes to try; {@code awaits} replaces {@code awaitsFailover}. */
+    /** The same shard with other nodes to try; {@code awaits} replaces {@code awaitsStart}. */
     public PlannedShard withCopies(List<Node> other, boolean awaits) {
         return new PlannedShard(ordinal, id, other, awaits, readerId, variant);
     }

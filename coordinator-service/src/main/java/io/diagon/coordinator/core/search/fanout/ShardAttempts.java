@@ -20,7 +20,7 @@ final class ShardAttempts {
     }
 
     private static final int MAX_REFRESHES = 6;
-    /** So many refreshes take 10 seconds, which is enough for a promotion, or for the start of an idle shard. */
+    /** So many refreshes take 10 seconds, which is enough for a promotion, or for the start of a shard. */
     private static final int FAILOVER_REFRESHES = 17;
 
     /** The back-off before the second refresh. It doubles with each further one. */
@@ -84,9 +84,9 @@ final class ShardAttempts {
         // A shard that no node has is most likely relocating. A node that can not be reached has most likely left.
         int limit =
                 switch (code) {
-                    case SHARD_NOT_FOUND -> shard.awaitsFailover() ? FAILOVER_REFRESHES : MAX_REFRESHES;
-                    case NODE_NOT_CONNECTED -> shard.awaitsFailover() ? FAILOVER_REFRESHES : 1;
-                    case CIRCUIT_OPEN -> shard.awaitsFailover() ? FAILOVER_REFRESHES : 0;
+                    case SHARD_NOT_FOUND -> shard.awaitsStart() ? FAILOVER_REFRESHES : MAX_REFRESHES;
+                    case NODE_NOT_CONNECTED -> shard.awaitsStart() ? FAILOVER_REFRESHES : 1;
+                    case CIRCUIT_OPEN -> shard.awaitsStart() ? FAILOVER_REFRESHES : 0;
                     case STALE_PRIMARY -> FAILOVER_REFRESHES;
                     default -> 0;
                 };
@@ -97,7 +97,7 @@ final class ShardAttempts {
 
     /** Whether to look the copies up again, although the shard has none. */
     boolean expectsCopy() {
-        return shard.awaitsFailover() && refreshes < FAILOVER_REFRESHES;
+        return shard.awaitsStart() && refreshes < FAILOVER_REFRESHES;
     }
 
     /** How long to wait before the next refresh. */

@@ -115,9 +115,8 @@ public final class SearchPlanner {
                     throw invalid("no data nodes with criteria " + preference.nodes() + " found for shard: ["
                             + target.index().getName() + "][" + number + "]");
                 }
-                boolean awaitsFailover = selection.awaitsFailover(target.index().getUuid(), number);
-                shards.add(
-                        new PlannedShard(0, ShardKey.id(target.index(), number), copies, awaitsFailover, "", variant));
+                boolean awaitsStart = selection.awaitsStart(target.index().getUuid(), number);
+                shards.add(new PlannedShard(0, ShardKey.id(target.index(), number), copies, awaitsStart, "", variant));
             }
         }
         shards.sort(Comparator.comparing(PlannedShard::id, SHARD_ORDER));
@@ -195,10 +194,10 @@ public final class SearchPlanner {
     public PlannedShard refreshCopies(PlannedShard shard, SearchRequest request) {
         Preference preference = Preference.parse(request.options().preference());
         ReplicaSelector.Selection selection =
-                selector.selectionForSearch(shard.awaitsFailover() ? current.get() : refresh.get(), preference);
+                selector.selectionForSearch(shard.awaitsStart() ? current.get() : refresh.get(), preference);
         String uuid = shard.id().getIndexUuid();
         int number = shard.id().getNumber();
-        return shard.withCopies(selection.copies(uuid, number), selection.awaitsFailover(uuid, number));
+        return shard.withCopies(selection.copies(uuid, number), selection.awaitsStart(uuid, number));
     }
 
     private ShardSearchRequest shardRequest(SearchRequest search, List<PlannedShard> planned, Variant variant) {
