@@ -61,6 +61,10 @@ class FrontScopeTest {
                 "{'query': {'bool': {'must': {'match': {'a': 'b'}}, 'filter': {'range': {'n': {'gt': 1}}}}}}",
                 "{'query': {'query_string': {'query': 'a:b OR c*'}}, 'sort': 'n', 'highlight': {'fields': {'*': {}}}}",
                 "{'query': {'knn': {'v': {'vector': [1, 2], 'k': 3}}}}",
+                "{'query': {'more_like_this': {'like': 'a'}}, 'aggs': {'r': {'rare_terms': {'field': 'a'}}}}",
+                "{'query': {'intervals': {'a': {'match': {'query': 'b c'}}}}}",
+                "{'query': {'span_or': {'clauses': [{'span_term': {'a': 'b'}}]}}}",
+                "{'aggs': {'g': {'geotile_grid': {'field': 'p'}, 'aggs': {'c': {'geo_centroid': {'field': 'p'}}}}}}",
                 "{'aggs': {'t': {'terms': {'field': 'a'}, 'aggs': {'m': {'avg': {'field': 'n'}}}}}}"
             })
     void aCommonSearchStays(String body) {
@@ -71,7 +75,7 @@ class FrontScopeTest {
     @ValueSource(
             strings = {
                 "{'query': {'bool': {'must': {'wrapper': {'query': 'eyJtYXRjaF9hbGwiOnt9fQ=='}}}}}",
-                "{'query': {'more_like_this': {'like': 'a'}}}",
+                "{'query': {'percolate': {'field': 'a', 'document': {}}}}",
                 "{'aggs': {'m': {'matrix_stats': {'fields': ['a', 'b']}}}}"
             })
     void aTypeThatIsNotListedMoves(String body) {

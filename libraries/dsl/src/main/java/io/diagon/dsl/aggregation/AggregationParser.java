@@ -65,7 +65,8 @@ public final class AggregationParser {
     /** Their reduces take time in proportion to their buckets. Every other type moves its request to the worker. */
     private static final Set<String> OF_FRONT = Set.of("""
             auto_date_histogram avg cardinality composite date_histogram date_range extended_stats filter filters
-            global histogram max min missing multi_terms nested percentiles range reverse_nested stats sum terms
+            geo_bounds geo_centroid geohash_grid geohex_grid geotile_grid global histogram max min missing multi_terms
+            nested percentiles range rare_terms reverse_nested significant_terms significant_text stats sum terms
             top_hits value_count weighted_avg""".split("\\s"));
 
     private AggregationParser() {}

@@ -19,6 +19,7 @@ import io.diagon.dsl.declaration.QueryType;
 import io.diagon.dsl.json.Json;
 import io.diagon.error.ErrorCode;
 import io.diagon.error.SearchException;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.query.BoolQuery;
 import io.diagon.protocol.query.IdsQuery;
 import io.diagon.protocol.query.MoreLikeThisQuery;
@@ -31,6 +32,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Parses {@code more_like_this}, and reads the documents that it names. */
 final class MoreLikeThisQueries {
+    /** A document is read in each searched index, one after the other. So a front reads about 100 for a request. */
+    private static final long STEPS_OF_READ = 64 << 10;
+
     /** A negative limit has the effect of 0. */
     private static final MemberType<Integer> LIMIT = INTEGER.like("3").map(limit -> Math.max(0, limit));
 
@@ -189,6 +193,7 @@ final class MoreLikeThisQueries {
                         "a stored [more_like_this] query can not refer to a document; give it as [doc] [" + id + "]");
             }
             List<String> indices = index.isEmpty() ? context.documents().searchedIndices() : List.of(index);
+            RequestScope.current().spend(STEPS_OF_READ * indices.size());
             for (String name : indices) {
                 IndexedDocuments.Stored found;
                 try {

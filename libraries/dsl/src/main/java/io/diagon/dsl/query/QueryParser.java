@@ -63,9 +63,11 @@ public final class QueryParser {
     /** Their parsers only copy values, or count their work. Every other type moves its request to the worker. */
     private static final Set<String> OF_FRONT = Set.of("""
             bool boosting combined_fields constant_score dis_max distance_feature exists function_score fuzzy
-            geo_bounding_box geo_distance has_child has_parent hybrid ids knn match match_all match_bool_prefix
-            match_none match_phrase match_phrase_prefix multi_match nested parent_id prefix query_string range
-            rank_feature regexp script script_score simple_query_string term terms terms_set wildcard""".split("\\s"));
+            field_masking_span geo_bounding_box geo_distance has_child has_parent hybrid ids intervals knn match
+            match_all match_bool_prefix match_none match_phrase match_phrase_prefix more_like_this multi_match nested
+            parent_id prefix query_string range rank_feature regexp script script_score simple_query_string
+            span_containing span_field_masking span_first span_gap span_multi span_near span_not span_or span_term
+            span_within term terms terms_set wildcard""".split("\\s"));
 
     private QueryParser() {}
 
