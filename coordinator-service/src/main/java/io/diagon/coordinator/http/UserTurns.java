@@ -152,6 +152,10 @@ final class UserTurns implements AutoCloseable {
         private final Steps waiting = new Steps();
         private long usedNanos;
         private boolean isScheduled;
+        /** A reading of the CPU time is a system call. So a step may be charged with up to a slice before it. */
+        private long cpuNanos = THREADS.getCurrentThreadCpuTime();
+
+        private long cpuReadNanos = System.nanoTime();
 
         OfLoop(EventLoop loop) {
             this.loop = loop;
@@ -170,7 +174,11 @@ final class UserTurns implements AutoCloseable {
 
         private void measure(String user, Runnable step) {
             long start = System.nanoTime();
-            long cpuAtStart = THREADS.getCurrentThreadCpuTime();
+            if (start - cpuReadNanos > SLICE_NANOS) {
+                cpuReadNanos = start;
+                cpuNanos = THREADS.getCurrentThreadCpuTime();
+            }
+            long cpuAtStart = cpuNanos; // a step may run others
             step.run();
             long nanos = System.nanoTime() - start;
             usedNanos += nanos;

@@ -174,12 +174,15 @@ public final class Supervisor implements AutoCloseable {
         var _ = timer.scheduleWithFixedDelay(
                 () -> {
                     List<WorkerProcess> running = workers();
+                    if (running.isEmpty()) {
+                        return;
+                    }
                     long own =
                             MemoryProbe.anonymousBytes(ProcessHandle.current().pid());
                     long ofWorkers = running.stream()
                             .mapToLong(WorkerProcess::anonymousBytes)
                             .sum();
-                    if (!running.isEmpty() && own + ofWorkers > MAX_MEMORY_SHARE * totalBytes) {
+                    if (own + ofWorkers > MAX_MEMORY_SHARE * totalBytes) {
                         LOG.warn("the node and its workers exhaust their memory [{} + {} bytes]", own, ofWorkers);
                         running.getLast().endForMemory(); // the quarantine goes first
                     }

@@ -9,4 +9,7 @@ import java.util.List;
  * @param completions for each completion suggester
  * @param corrections for each term suggester, then for each phrase suggester
  */
-public record Suggested(List<List<Suggestion>> completions, List<Corrections> corrections) {}
+public record Suggested(List<List<Suggestion>> completions, List<Corrections> corrections) {
+    /** Of a search without suggesters. */
+    public static final Suggested NONE = new Suggested(List.of(), List.of());
+}

@@ -144,7 +144,7 @@ public final class SearchPhases {
                         progress.aggregations().isEmpty()
                                 ? List.of()
                                 : reducePhase.reduceAggregations(plan.body(), progress::aggregations, true, memory),
-                        new Suggested(List.of(), List.of()),
+                        Suggested.NONE,
                         List.of(),
                         List.of(),
                         plan.skipped() + progress.shards(),

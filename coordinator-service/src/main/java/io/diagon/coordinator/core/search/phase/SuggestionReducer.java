@@ -23,6 +23,9 @@ final class SuggestionReducer {
     private SuggestionReducer() {}
 
     static Suggested reduce(ShardSearchRequest request, List<ShardQueryResult> shardResults) {
+        if (request.getSuggestersCount() + request.getTermSuggestersCount() + request.getPhraseSuggestersCount() == 0) {
+            return Suggested.NONE;
+        }
         List<ShardQueryResult> answered =
                 shardResults.stream().filter(SuggestionReducer::hasSuggested).toList();
         return new Suggested(
