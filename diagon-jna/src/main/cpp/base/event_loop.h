@@ -1,5 +1,8 @@
 #pragma once
 
+#include <pthread.h>
+
+#include <chrono>
 #include <cstddef>
 #include <cstdint>
 #include <mutex>
@@ -32,14 +35,23 @@ class EventLoop {
   static void leave_if_large(size_t bytes) {
     if (bytes > kMaxInputBytes) leave();
   }
-  // Locks a mutex that another thread may hold for long. An event loop leaves instead of waiting.
+  // Locks a mutex that another thread may hold for long. An event loop waits only for a moment, and then leaves.
   static std::unique_lock<std::mutex> lock_or_leave(std::mutex& mutex) {
-    if (mutex.try_lock()) return {mutex, std::adopt_lock};
-    leave();
-    return std::unique_lock(mutex);
+    if (!is_current()) return std::unique_lock(mutex);
+    if (!mutex.try_lock() && !lock_soon(mutex)) throw WorkerThreadRequired();
+    return {mutex, std::adopt_lock};
   }
 
  private:
+  // Readers hold a mutex for microseconds. After each refusal, the host sends dozens of calls to its pool.
+  static constexpr std::chrono::milliseconds kMaxLockWait{1};
+
+  static bool lock_soon(std::mutex& mutex) {
+    const std::chrono::nanoseconds end = std::chrono::system_clock::now().time_since_epoch() + kMaxLockWait;
+    const timespec time{.tv_sec = end.count() / std::nano::den, .tv_nsec = end.count() % std::nano::den};
+    return pthread_mutex_timedlock(mutex.native_handle(), &time) == 0;
+  }
+
   static inline thread_local int64_t end_nanos_ = 0;
 };
 
