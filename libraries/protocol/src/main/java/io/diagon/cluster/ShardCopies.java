@@ -83,6 +83,11 @@ public final class ShardCopies {
         return missing.keySet();
     }
 
+    /** Whether the shard still waits for its first primary. */
+    public static boolean isNew(IndexMetadata index, int shard) {
+        return inSyncIds(index, shard).isEmpty() && !Uploads.isIdle(index, shard);
+    }
+
     /** Whether a shard of the index has ever started. If none has, the index has no document. */
     public static boolean hasStarted(IndexMetadata index) {
         return index.getUploadsCount() > 0

@@ -264,6 +264,10 @@ class SearchOptionsTest extends SharedClusterTest {
         rest.put("/day-1", index.formatted("all"));
         rest.put("/day-1/_doc/1?refresh=true", "{\"at\": \"2016-01-01\"}");
         rest.put("/day-2?wait_for_active_shards=0", index.formatted("none"));
+        assertThat(rest.get("/day-*/_search?search_type=dfs_query_then_fetch&timeout=4s")
+                        .at("/hits/hits"))
+                .as("the wait for the new shard leaves the other one its time")
+                .hasSize(1);
         String recent = "{\"query\": {\"range\": {\"at\": {\"gte\": \"2018-01-01\"}}}}";
         assertThat(rest.post("/day-*/_search", recent).at("/_shards/successful").asInt())
                 .isOne();

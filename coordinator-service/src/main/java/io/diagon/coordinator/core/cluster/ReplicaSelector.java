@@ -95,8 +95,12 @@ public final class ReplicaSelector {
                                 .filter(copy -> Uploads.isFailingOver(state, index, copy, System.currentTimeMillis()))
                                 .isPresent();
             }
-            return ShardCopies.inSyncIds(index, shard).isEmpty()
-                    && System.currentTimeMillis() - index.getCreationMillis() < FIRST_START_TIME.toMillis();
+            return ShardCopies.isNew(index, shard)
+                    && state.primary(indexUuid, shard)
+                            .filter(copy -> copy.getFailedAllocations() == 0)
+                            .map(copy -> System.currentTimeMillis() - copy.getUnassignedMillis())
+                            .filter(age -> age < FIRST_START_TIME.toMillis())
+                            .isPresent();
         }
 
         private @Nullable IndexMetadata ifIdle(String indexUuid, int shard) {

@@ -2,6 +2,7 @@ package io.diagon.coordinator.core.search.phase;
 
 import com.google.protobuf.ByteString;
 import io.diagon.cluster.FeatureLevels;
+import io.diagon.cluster.ShardCopies;
 import io.diagon.coordinator.core.cluster.NodeCall;
 import io.diagon.coordinator.core.cluster.NodeClient;
 import io.diagon.coordinator.core.cluster.PendingResult;
@@ -9,6 +10,7 @@ import io.diagon.coordinator.core.cluster.Preference;
 import io.diagon.coordinator.core.cluster.TrackedRequest;
 import io.diagon.coordinator.core.search.fanout.Deadline;
 import io.diagon.coordinator.core.search.fanout.Hedging;
+import io.diagon.coordinator.core.search.fanout.PlannedShard;
 import io.diagon.coordinator.core.search.fanout.PlannedShard.NodeGroup;
 import io.diagon.coordinator.core.search.fanout.ShardFailure;
 import io.diagon.coordinator.core.search.fanout.ShardFanOut;
@@ -234,8 +236,17 @@ public final class QueryPhase {
                 tracked,
                 plan.request().memory());
         fanOut.limitShardsPerNode(plan.request().options().fanOut().shardsPerNode());
-        fanOut.run(plan.shards(), deadline);
+        fanOut.run(plan.shards().stream().filter(shard -> !isNew(plan, shard)).toList(), deadline);
         return StatisticsSum.of(fanOut.results());
+    }
+
+    /** A shard that has never started has no terms. A wait for it would take the time of the query. */
+    private static boolean isNew(SearchPlan plan, PlannedShard shard) {
+        return shard.copies().isEmpty()
+                && plan.request().targets().stream()
+                        .map(target -> target.index())
+                        .filter(index -> index.getUuid().equals(shard.id().getIndexUuid()))
+                        .anyMatch(index -> ShardCopies.isNew(index, shard.id().getNumber()));
     }
 
     private static NodeStatisticsRequest statisticsRequest(
