@@ -83,6 +83,12 @@ class FrontScopeTest {
     }
 
     @Test
+    void aScriptOfTheReduceMovesBeforeTheShardsAreAsked() {
+        String terms = "{'significant_terms': {'field': 'a', 'script_heuristic': {'script': '1'}}}";
+        assertThat(moves(() -> parse("{'aggs': {'s': " + terms + "}}"))).isTrue();
+    }
+
+    @Test
     void aQueryThatExpandsMoves() {
         assertThat(moves(() -> parse("{'query': " + LONG_EXPANSION + "}"))).isTrue();
     }

@@ -15,6 +15,7 @@ import io.diagon.dsl.declaration.Members;
 import io.diagon.dsl.declaration.Place;
 import io.diagon.dsl.json.Json;
 import io.diagon.dsl.query.QueryParser;
+import io.diagon.memory.RequestScope;
 import io.diagon.protocol.aggregation.AdjacencyMatrix;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.aggregation.KeySource;
@@ -186,7 +187,10 @@ final class TermsAggregations {
                                 "script",
                                 MemberType.script(Script.Context.SCRIPT_HEURISTIC)
                                         .like("'params._subset_freq'"),
-                                Significance.Builder::setScript));
+                                (significance, script) -> {
+                                    RequestScope.current().preferWorker(); // the reduce runs the script too
+                                    significance.setScript(script);
+                                }));
     }
 
     private static void requireTwoSources(TermsAggregation.Builder terms, Json body, Place place) {

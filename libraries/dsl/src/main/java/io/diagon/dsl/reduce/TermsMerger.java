@@ -27,6 +27,9 @@ final class TermsMerger {
     /** The error is unknown if terms are ordered by ascending document count or by a sub-aggregation. */
     private static final long UNKNOWN = -1;
 
+    /** So many elements of {@link #frequent} take the heap of one bucket. */
+    private static final int HASHES_PER_BUCKET = 4;
+
     private final Aggregation aggregation;
     private final TermsAggregation terms;
     private final AggregationReducer reducer;
@@ -87,6 +90,7 @@ final class TermsMerger {
                 .setDocCount(merged.getDocCount() + shard.getDocCount())
                 .setBackgroundDocCount(merged.getBackgroundDocCount() + shard.getBackgroundDocCount());
         frequent.addAll(shard.getFrequentHashesList());
+        reducer.holdBuckets(byKey.size() + frequent.size() / HASHES_PER_BUCKET);
         CompositeMerger.mergeFormats(shard, merged);
     }
 
