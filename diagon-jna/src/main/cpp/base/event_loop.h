@@ -38,7 +38,7 @@ class EventLoop {
   // Locks a mutex that another thread may hold for long. An event loop waits only for a moment, and then leaves.
   static std::unique_lock<std::mutex> lock_or_leave(std::mutex& mutex) {
     if (!is_current()) return std::unique_lock(mutex);
-    if (!mutex.try_lock() && !lock_soon(mutex)) throw WorkerThreadRequired();
+    if (!mutex.try_lock() && (is_overdue() || !lock_soon(mutex))) throw WorkerThreadRequired();
     return {mutex, std::adopt_lock};
   }
 
