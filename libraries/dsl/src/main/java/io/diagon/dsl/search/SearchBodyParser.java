@@ -95,9 +95,12 @@ public final class SearchBodyParser {
 
     /** Whether the search has suggesters, and neither a query nor aggregations. */
     public static boolean onlySuggests(ShardSearchRequest shard) {
-        return shard.getQuery().hasMatchNone()
-                && shard.getAggregationsCount() == 0
-                && shard.getSuggestersCount() + shard.getTermSuggestersCount() + shard.getPhraseSuggestersCount() > 0;
+        return shard.getQuery().hasMatchNone() && shard.getAggregationsCount() == 0 && hasSuggesters(shard);
+    }
+
+    /** Whether the search has a suggester of any type. */
+    public static boolean hasSuggesters(ShardSearchRequest shard) {
+        return shard.getSuggestersCount() + shard.getTermSuggestersCount() + shard.getPhraseSuggestersCount() > 0;
     }
 
     /** Parses the query of a request that has no other members of a search. JSON's null leaves the default query. */

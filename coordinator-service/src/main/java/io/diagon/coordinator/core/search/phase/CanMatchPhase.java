@@ -12,6 +12,7 @@ import io.diagon.coordinator.core.search.model.ShardQueryResult;
 import io.diagon.coordinator.core.search.phase.SearchRun.Queried;
 import io.diagon.dsl.reduce.PartialReduce;
 import io.diagon.dsl.reduce.TermsKind;
+import io.diagon.dsl.search.SearchBodyParser;
 import io.diagon.index.FieldTypes;
 import io.diagon.protocol.aggregation.Aggregation;
 import io.diagon.protocol.cluster.IndexMetadata;
@@ -248,9 +249,7 @@ final class CanMatchPhase {
 
     /** Whether the response shows nothing of the documents that the query does not match. */
     static boolean readsOnlyMatches(ShardSearchRequest search) {
-        return search.getSuggestersCount() == 0
-                && search.getTermSuggestersCount() == 0
-                && search.getPhraseSuggestersCount() == 0
+        return !SearchBodyParser.hasSuggesters(search)
                 && search.getAggregationsList().stream().noneMatch(CanMatchPhase::needsAllShards);
     }
 

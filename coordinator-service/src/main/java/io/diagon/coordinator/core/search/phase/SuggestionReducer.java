@@ -4,6 +4,7 @@ import com.google.common.collect.Lists;
 import io.diagon.coordinator.core.search.model.ShardQueryResult;
 import io.diagon.coordinator.core.search.model.Suggested;
 import io.diagon.coordinator.core.search.model.Suggestion;
+import io.diagon.dsl.search.SearchBodyParser;
 import io.diagon.protocol.search.CompletionSuggester;
 import io.diagon.protocol.search.ShardSearchRequest;
 import io.diagon.protocol.search.Suggestions;
@@ -23,7 +24,7 @@ final class SuggestionReducer {
     private SuggestionReducer() {}
 
     static Suggested reduce(ShardSearchRequest request, List<ShardQueryResult> shardResults) {
-        if (request.getSuggestersCount() + request.getTermSuggestersCount() + request.getPhraseSuggestersCount() == 0) {
+        if (!SearchBodyParser.hasSuggesters(request)) {
             return Suggested.NONE;
         }
         List<ShardQueryResult> answered =
